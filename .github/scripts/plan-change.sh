@@ -6,7 +6,7 @@ set -euo pipefail
 source "$(dirname "$0")/with-signals.sh"
 : "${PROFILE:?}"
 
-readonly named='"DeployAccount" *: *"?' boundary='permissionsBoundary *= *arn:aws:iam::'
+readonly named='"DeployAccount" *: *"?' boundary='permissionsBoundary"? *[=:] *"?arn:aws:iam::'
 readonly any_account=123456789012 embedded_account=000000000000
 export AWS_EC2_METADATA_DISABLED=true
 

@@ -8,6 +8,12 @@ public sealed record StageProgress(string Item, string State, double? Fraction =
 {
     /// <summary>The time left, e.g. <c>about 40 s left</c>; null when not known. Valid until the next report.</summary>
     public string? Left { get; init; }
+
+    /// <summary>A notice is always printed, and stays on the screen. Other progress is shown only now and then.</summary>
+    internal bool IsNotice { get; private init; }
+
+    internal static StageProgress Notice(string item, string state, string? detail = null) =>
+        new(item, state, Detail: detail) { IsNotice = true };
 }
 
 /// <summary>Calls back on the reporting thread; <see cref="Progress{T}"/> would post to a pool and reorder.</summary>

@@ -29,6 +29,7 @@ internal sealed partial class AccountRules(World world, Graph graph)
 
     public IEnumerable<string> AgainstDeleting(GraphResource resource)
     {
+        if (NetworkInterfaces.UserOf(resource, graph) is { } user) yield return $"DependencyViolation: {user} still uses it";
         if (resource.Type == ResourceTypes.Bucket && BucketArea.KeysOf(world, resource.Text("bucket") ?? resource.Name).Any())
             yield return "BucketNotEmpty: the bucket still has objects";
         if (resource.Type == ResourceTypes.Volume && _inventory.InstanceOf(KeyOf(resource)) is { } holder && IsInTheGraph(holder))

@@ -81,6 +81,9 @@ internal static class ApplyArea
         {
             SettleRegion(world, graph);
             change(resource);
+            if (world.Get<Provider>().Unanswered.Remove(resource.Name))
+                throw new RefusedException("RequestError: the connection was reset before the answer");
+
             return world.Get<ResourceStore>().Find(resource.Urn) is null;
         });
 

@@ -38,12 +38,13 @@ internal sealed class LookupArea(ResourceStore store)
     {
         var area = new LookupArea(world.Get<ResourceStore>());
         area.MapNetwork(operations);
+        operations.Add(AwsXml.Ec2, "DescribeNetworkInterfaces", call => NetworkInterfaces.Describe(call, world.Get<ResourceStore>().Graph));
         area.MapBalancing(world, operations);
         area.MapKeys(operations);
 
         operations.AddService(RestCall.Route53, "route53", call => [new($"route53:{call.Operation}", Right.Any)]);
         operations.Add(RestCall.Route53, "ListHostedZonesByVPC", area.Zones);
-        operations.Add(RestCall.Route53, "GetHostedZone", area.VpcsOfAZone);
+        operations.Add(RestCall.Route53, "GetHostedZone", area.Zone);
         operations.Add(RestCall.Route53, "ListResourceRecordSets", area.Records);
     }
 
@@ -151,10 +152,14 @@ internal sealed class LookupArea(ResourceStore store)
     private GraphResource ZoneOf(AwsRequest call) => store.Graph.ById(ResourceTypes.Zone, call.Required(RestCall.Path).Split('/')[2])
         ?? throw new AwsException("NoSuchHostedZone", "No hosted zone has this id.", 404);
 
-    private XElement VpcsOfAZone(AwsRequest call)
+    private XElement Zone(AwsRequest call)
     {
-        var ids = AwsRequest.Items(ZoneOf(call).Inputs["vpcs"]).Select(vpc => new XElement("VPCId", $"{vpc!["vpcId"]}"));
-        return new("GetHostedZoneResponse", new XElement("VPCs", ids.Select(id => new XElement("VPC", id))));
+        var zone = ZoneOf(call);
+        var ids = AwsRequest.Items(zone.Inputs["vpcs"]).Select(vpc => new XElement("VPCId", $"{vpc!["vpcId"]}"));
+        return new(
+            "GetHostedZoneResponse",
+            new XElement("HostedZone", new XElement("Config", new XElement("Comment", zone.Text("comment")))),
+            new XElement("VPCs", ids.Select(id => new XElement("VPC", id))));
     }
 
     private XElement Records(AwsRequest call)

@@ -9,6 +9,9 @@ internal sealed class Provider(World world, ResourceStore store)
     /// <summary>A rehearsal names resources here whose every change AWS refuses, as for a quota.</summary>
     public HashSet<string> Refused { get; } = [];
 
+    /// <summary>A rehearsal names resources here whose next change is carried out, while its answer is lost.</summary>
+    public HashSet<string> Unanswered { get; } = [];
+
     /// <summary>Null in an account without such rules. They end with the process.</summary>
     public CompanyRules? Company { get; set; }
 

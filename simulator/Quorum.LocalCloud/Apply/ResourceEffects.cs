@@ -160,6 +160,7 @@ internal sealed class ResourceEffects(World world, Inventory inventory, Graph gr
             known?.CreatedAt ?? world.UtcNow)
         {
             Site = SiteOf(resource).Number,
+            Origin = known?.Origin,
         });
         Directory.CreateDirectory(inventory.VolumeFolder(KeyOf(resource)));
     }

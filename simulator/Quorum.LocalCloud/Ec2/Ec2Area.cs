@@ -42,6 +42,12 @@ internal static class Ec2Area
         {
             volumeSet = Filtered(r, inventory.Volumes, v => v.Tags).Select(v => Volume(v, volumes.HolderOf(v))),
         });
+        operations.Add(AwsXml.Ec2, "DescribeSnapshots", r => new
+        {
+            snapshotSet = Filtered(r, inventory.Volumes.Select(v => v.Origin).OfType<EbsSnapshot>(), _ => [], ("snapshot-id", s => s.Id))
+                .Distinct()
+                .Select(snapshot => new { snapshotId = snapshot.Id, startTime = Iso(snapshot.StartedAt) }),
+        });
         operations.Add(AwsXml.Ec2, "DescribeLaunchTemplates", r => new
         {
             launchTemplates = Filtered(r, inventory.Templates, t => t.Tags).Select(t => new
@@ -132,6 +138,7 @@ internal static class Ec2Area
         {
             volumeId = v.Id,
             size = v.SizeGiB,
+            snapshotId = v.Origin?.Id ?? "",
             availabilityZone = v.Zone,
             status = holder is null ? "available" : "in-use",
             createTime = Iso(v.CreatedAt),

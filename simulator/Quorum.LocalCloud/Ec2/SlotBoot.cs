@@ -52,9 +52,9 @@ internal sealed class SlotBoot(World world)
         var troubles = world.Get<Troubles>();
         if (troubles.Boots.GetValueOrDefault(instance.Group)?.Invoke(instance) is { } why) return why;
 
-        // A graph may give a slot no volume at all.
+        // A graph may give its slots no volumes at all.
         var ofSite = Inventory.Volumes.FindAll(volume => volume.Site == instance.Site);
-        if (!ofSite.Exists(volume => volume.Slot == instance.Slot)) return null;
+        if (!ofSite.Exists(volume => volume.Slot.Length > 0)) return null;
 
         return ofSite.FindAll(volume => volume.Tags.GetValueOrDefault(GraphResource.SlotTag) == instance.Slot) switch
         {

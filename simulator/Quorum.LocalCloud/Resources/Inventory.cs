@@ -92,9 +92,15 @@ public sealed record InventoryVolume(
     /// <inheritdoc cref="Resources.Site.Number"/>
     public int Site { get; init; }
 
+    /// <summary>Null for a volume that was made empty.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public EbsSnapshot? Origin { get; init; }
+
     /// <summary>The key of its slot's group.</summary>
     internal string Group => Resources.Site.Key(Site, Slot);
 }
+
+public sealed record EbsSnapshot(string Id, DateTimeOffset StartedAt);
 
 /// <summary>A network load balancer with its one listener and target group.</summary>
 /// <param name="Slots">The keys of the groups that register each instance they start.</param>

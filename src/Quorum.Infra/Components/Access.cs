@@ -185,7 +185,8 @@ public sealed class Access : Part
         Allow("PullsTheImage", "ecr:BatchCheckLayerAvailability BatchGetImage GetDownloadUrlForLayer", [repositoryArn]),
         Allow("StreamsAreNamedByTask", "logs:CreateLogStream PutLogEvents", [$"{logsArn}:*"]),
         Allow("SecretsOfThisClustersTasks", "ssm:GetParameters", Parameters(secrets)),
-        .. When(keyArn.Length > 0, Allow("ParametersAreEncrypted", "kms:Decrypt", [keyArn])),
+        .. When(keyArn.Length > 0, Allow("ParametersAndLogsAreEncrypted",
+            "kms:Decrypt DescribeKey Encrypt GenerateDataKey ReEncryptFrom ReEncryptTo", [keyArn])),
     ];
 
     private Statement[] TaskRights(string bucketArn, string keyArn) =>

@@ -113,6 +113,7 @@ internal static class DeployPolicies
         .. state.Read,
         ReadsConsoles(config),
         Allow("WhetherAVolumeIsImpaired", "ec2:DescribeVolumeStatus", ["*"]),
+        Allow("WhetherSomebodyOpenedAPort", "ec2:DescribeSecurityGroupRules", ["*"]),
         // The role asks as the smoke user. It gets no node's key, nor the superuser's or the deploy user's password.
         Allow("WhatASmokeTestNeeds", "ssm:GetParameter GetParameters", SmokeTestParameters(config)),
         Allow("APlanLooksUpZonesAddressesAndTheGivenNetwork", LookupsOfAPlan(config), ["*"]),

@@ -141,7 +141,7 @@ public static partial class ProvisioningRights
                 [.. groupArns]),
             Allow("BalancerOfThisCluster", ChangesBalancers, [.. balancerArns]),
             Allow("TheClusterItself",
-                "ecs:CreateCluster DeleteCluster TagResource UntagResource UpdateCluster UpdateClusterSettings",
+                "ecs:CreateCluster DeleteCluster ListTagsForResource TagResource UntagResource UpdateCluster UpdateClusterSettings",
                 [config.Arn("ecs", $"cluster/{config.ClusterName}")]),
             Allow("LogGroupsOfThisCluster",
                 """
@@ -213,14 +213,15 @@ public static partial class ProvisioningRights
         Allow("EncryptsVolumesAndParameters",
             "kms:Decrypt Encrypt GenerateDataKey GenerateDataKeyWithoutPlaintext ReEncryptFrom ReEncryptTo",
             [made.Key], OnlyThroughItsServices(config)),
+        Allow("EcrRetiresItsGrantsWithARepository", "kms:RetireGrant", [made.Key]),
         Allow("VolumesAreEncryptedByEbs", "kms:CreateGrant", [made.Key],
             ("Bool", "kms:GrantIsForAWSResource", ["true"])));
 
     /// <summary>
-    /// Allows the key only through EC2 and SSM. Other workloads may share the key, and these roles must not read what
-    /// those encrypted.
+    /// Allows the key only through EC2, CloudWatch Logs and SSM. Other workloads may share the key, and these roles must
+    /// not read what those encrypted.
     /// </summary>
     internal static (string Operator, string Key, string[] Values) OnlyThroughItsServices(InfraConfig config) =>
         ("StringEquals", "kms:ViaService",
-            [$"ec2.{config.Region}.amazonaws.com", $"ssm.{config.Region}.amazonaws.com"]);
+            [$"ec2.{config.Region}.amazonaws.com", $"logs.{config.Region}.amazonaws.com", $"ssm.{config.Region}.amazonaws.com"]);
 }

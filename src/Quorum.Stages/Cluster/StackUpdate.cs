@@ -51,9 +51,10 @@ internal sealed class StackUpdate(StageContext context, IProgress<StageProgress>
     public async Task<StageRun<IReadOnlyList<InfraChange>>> PreviewAsync(CancellationToken cancellation)
     {
         var plan = await PlanAsync(cancellation);
+        (string, string)[] warnings = [.. plan.Warnings.Select(warning => (StageOutcome.Warning, warning))];
         return plan.IsEmpty
-            ? new(StageOutcome.Unchanged(ProvisionStage.Name, "nothing to change"), [])
-            : new(StageOutcome.Planned(ProvisionStage.Name, Describe(plan)), plan.Changes);
+            ? new(StageOutcome.Unchanged(ProvisionStage.Name, "nothing to change", warnings), [])
+            : new(StageOutcome.Planned(ProvisionStage.Name, Describe(plan), warnings), plan.Changes);
     }
 
     public static string Describe(StackPlan plan)

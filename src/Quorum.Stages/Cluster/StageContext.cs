@@ -3,6 +3,7 @@ using Quorum.Clients.Access;
 using Quorum.Clients.Aws;
 using Quorum.Clients.Local;
 using Quorum.Cluster;
+using Quorum.Cluster.Losses;
 using Quorum.Features.Stacks;
 using Quorum.Features.Stacks.Company;
 using Quorum.Features.UnderWay;
@@ -113,6 +114,8 @@ public sealed class StageContext(QuorumSettings settings, IClock clock) : IDispo
             BeforeUpdate = beforeUpdate,
             Fit = Fit,
             Replaced = new(() => Aws.Ec2, Settings),
+            Volumes = new(() => Aws.Ec2, Settings, new OtherCopies(this).AreWholeAsync),
+            IsWholeWithout = new OtherCopies(this).AreWholeAsync,
         };
 
     /// <summary>Null for a local profile, which has its account to itself.</summary>

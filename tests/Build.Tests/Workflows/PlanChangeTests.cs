@@ -25,6 +25,7 @@ public sealed class PlanChangeTests : IDisposable
     [InlineData(Named, $$"""{ "DeployAccount": "{{Other}}" }""", Ours, Other)]
     [InlineData(Unnamed, Boundary, Ours, Ours)]
     [InlineData(Boundary, Unnamed, Ours, Ours)]
+    [InlineData(Unnamed, $$"""{ "InfraOptions": { "permissionsBoundary": "arn:aws:iam::{{Ours}}:policy/team" } }""", Ours, Ours)]
     [InlineData(Unnamed, $"// \"DeployAccount\": \"{Ours}\"\n{{}}", Any, Any)]
     public async Task Change_OfAProfile_IsComparedWithItsBaseInTheProfilesAccount(
         string before, string after, string baseAccount, string account)

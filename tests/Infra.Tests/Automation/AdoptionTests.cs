@@ -106,17 +106,35 @@ public sealed class AdoptionTests
         Assert.Contains("AWS could not be asked", await RefusalAsync(state, "<Error><Code>AccessDenied</Code></Error>"));
     }
 
-    [Fact]
-    public async Task Zone_OnTheSecondPage_IsAdopted()
+    [Theory]
+    [InlineData("Slots of books", "own")]
+    [InlineData("Of the network team", null)]
+    public async Task Zone_OnTheSecondPage_IsAdoptedOnlyWithOurComment(string comment, string? id)
     {
-        var state = Killed(Zone, "'name':'books.internal','vpcs':[{'vpcId':'vpc-1'}]");
+        var state = Killed(Zone, "'name':'books.internal','comment':'Slots of books','vpcs':[{'vpcId':'vpc-1'}]");
 
         var adopted = await AdoptedAsync(
             state,
             "<Page><HostedZoneSummaries/><NextToken>2</NextToken></Page>",
-            "<HostedZoneSummaries><a><HostedZoneId>own</HostedZoneId><Name>books.internal.</Name></a></HostedZoneSummaries>");
+            "<HostedZoneSummaries><a><HostedZoneId>own</HostedZoneId><Name>books.internal.</Name></a></HostedZoneSummaries>",
+            $"<HostedZone><Config><Comment>{comment}</Comment></Config></HostedZone>");
 
-        Assert.Equal(["own"], adopted);
+        Assert.Equal(id, adopted.SingleOrDefault());
+    }
+
+    [Theory]
+    [InlineData(Tags, Tags, true)]
+    [InlineData(Tags, "'tags':{'quorum:cluster':'films'}", false)]
+    [InlineData(Tags, "'role':'books-task'", false)]
+    [InlineData("", "'role':'books-task'", true)]
+    [InlineData("", "'role':'of-the-company'", false)]
+    [InlineData("", "", false)]
+    public void Resource_FoundByItsName_IsOursByItsTagOrByItsOwner(string declared, string found, bool isOurs)
+    {
+        var role = Resource(Role, Tags) with { Urn = "urn:role", Id = "books-task" };
+        var ownership = new Ownership(StackState.Missing.Graph with { Resources = [role] }, "books");
+
+        Assert.Equal(isOurs, ownership.IsProved(Resource(Role, declared), Resource(Role, found)));
     }
 
     [Fact]
@@ -182,7 +200,7 @@ public sealed class AdoptionTests
             "eu-west-1",
             default);
         var adopted = await new Adoption(lookup.FindAsync, []).DecideAsync(state);
-        return [.. adopted.Values];
+        return [.. adopted.Select(resource => resource.Id!)];
     }
 
     private sealed class InTurn(Queue<string> answers) : HttpMessageHandler

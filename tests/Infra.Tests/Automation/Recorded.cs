@@ -1,5 +1,6 @@
 using System.Formats.Tar;
 using System.IO.Compression;
+using System.Text.Json.Nodes;
 
 namespace Infra.Tests.Automation;
 
@@ -12,6 +13,14 @@ internal static class Recorded
 
     /// <param name="part">One of exit, stderr, events and state.</param>
     public static string Text(int number, string part) => Files.GetValueOrDefault($"{number:00}.{part}", "");
+
+    /// <summary>Returns the steps of one kind of event, each as its operation, its resource's name, and the states that it has.</summary>
+    public static IEnumerable<string> Steps(int number, string kind) =>
+        from line in Text(number, "events").Split('\n', StringSplitOptions.RemoveEmptyEntries)
+        let step = JsonNode.Parse(line)![kind]?["metadata"]
+        where step is not null
+        let states = ((string[])["old", "new"]).Where(state => step[state] is not null)
+        select $"{step["op"]} {$"{step["urn"]}".Split("::")[^1]} {string.Join('+', states)}";
 
     private static Dictionary<string, string> Unpack()
     {

@@ -85,6 +85,45 @@ public sealed class RecordedAnswerTests : PulumiTest
             state.Graph.Resources.Select(each => $"{each.Urn} {each.Id} {each.Protect} {each.Parent} {each.Dependencies.Count}").Order();
     }
 
+    [Fact]
+    public async Task Preview_OfADeletedVolume_NamesItsLossAndNoDrift()
+    {
+        pulumi.Answer("preview", pulumi.Replay(21));
+
+        var plan = await Stage.PlanAsync(Settings, Progress, default);
+
+        string[] expected =
+        [
+            "es-a1-data: is gone the account no longer has the Volume vol-3c28cf580ae9485ca",
+            "warning: the data of es-a1 is lost",
+            "would make again: Volume es-a1-data",
+        ];
+        var notices = progress.Where(told => told.Item != Settings.Profile).Select(told => $"{told.Item}: {told.State} {told.Detail}");
+        Assert.Equal(expected, notices.Select(notice => notice.Split(',')[0].Trim()));
+        Assert.Empty(plan.Drifted);
+    }
+
+    [Theory]
+    [InlineData(Recorded.Cluster)]
+    [InlineData("another")]
+    public async Task Create_OfWhatExists_IsAdoptedIfTheRefreshFindsOurTag(string owner)
+    {
+        var export = JsonNode.Parse(pulumi.State)!;
+        export["deployment"]!["resources"]!.AsArray().RemoveAll(each => $"{each!["urn"]}".EndsWith("::smoke-document"));
+        pulumi.State = export.ToJsonString();
+        pulumi.Plan("{}", "create aws:ssm/document:Document smoke-document");
+        pulumi.Answer("up", $"[[ -e $here/failed ]] || {{ touch \"$here/failed\"; {pulumi.Replay(22)} }}");
+        var found = $$$"""&,"outputs":{"tags":{"quorum:cluster":"{{{owner}}}"}}""";
+        pulumi.Answer("refresh", $"""sed -i 's/"id":"quorum-staging-smoke"/{found}/' "$here/state.json" """);
+
+        var failure = await Record.ExceptionAsync(() => RunAsync());
+
+        var state = PulumiExport.Read(JsonElement.Parse(pulumi.State));
+        Assert.Empty(state.Pending);
+        Assert.Equal(owner == Recorded.Cluster ? "quorum-staging-smoke" : null, state.Graph.Named("smoke-document")?.Id);
+        Assert.Matches(owner == Recorded.Cluster ? "^$" : "(?s)DocumentAlreadyExists.*It is not adopted", failure?.Message ?? "");
+    }
+
     /// <summary>A release that ran after a kill made the volume again, and left it pending.</summary>
     [Fact]
     public async Task Adoption_OfWhatTheStackHasToo_StopsWhileThereAreTwo()
@@ -98,7 +137,7 @@ public sealed class RecordedAnswerTests : PulumiTest
         Assert.Contains("--allow forget-es-a1-data", (await Assert.ThrowsAsync<StageException>(() => DecideAsync(Found.Unknown))).WayOut);
         Assert.Empty(await DecideAsync(Found.Unknown, "forget-es-a1-data"));
 
-        Task<Dictionary<string, string>> DecideAsync(Found found, params string[] allowed) =>
+        Task<List<GraphResource>> DecideAsync(Found found, params string[] allowed) =>
             new Adoption(_ => Task.FromResult(found), allowed).DecideAsync(state);
     }
 
@@ -200,6 +239,9 @@ public sealed class RecordedAnswerTests : PulumiTest
         if (asked.Contains("hostedzonesbyvpc"))
             return $"<HostedZoneSummaries><a><HostedZoneId>{IdOf("dns-zone")}</HostedZoneId><Name>{Recorded.Cluster}.internal.</Name></a>"
                 + "<a><HostedZoneId>other</HostedZoneId><Name>other.</Name></a></HostedZoneSummaries>";
+
+        if (asked.Contains("hostedzone/"))
+            return $"<HostedZone><Config><Comment>{StateOf(6).Graph.Named("dns-zone")!.Text("comment")}</Comment></Config></HostedZone>";
 
         var call = asked.Split('=', '&')[1];
         var items = call switch

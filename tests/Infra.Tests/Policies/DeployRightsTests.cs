@@ -138,8 +138,9 @@ public sealed class DeployRightsTests
     public async Task DeployRole_AnyStatementRemoved_TakesAwayACallThatIsMade()
     {
         // The program itself asks for the recommended AMI, and Status reads the console of an instance.
+        // ECR asks for the right to retire grants of whoever makes a repository with a key.
         var calls = Required.Values.SelectMany(verbs => verbs.Where(verb => verb.Key != "by hand")).SelectMany(verb => verb.Value)
-            .Append("ssm:GetParameter").Append("ec2:GetConsoleOutput").Distinct().ToList();
+            .Append("ssm:GetParameter").Append("ec2:GetConsoleOutput").Append("kms:RetireGrant").Distinct().ToList();
         var policies = await Full;
         var statements = policies.Statements(Of["deploy"]);
         // StateRightsTests has the calls for Pulumi's state.

@@ -6,6 +6,8 @@ using Quorum.Infra;
 
 namespace Infra.Tests.Provider;
 
+internal sealed record NeededRight(string Action, string Resource, Dictionary<string, string> Context);
+
 /// <summary>
 /// An account in moto, to which OpenTofu applies our graph with Terraform's AWS provider. Pulumi's provider wraps that
 /// code, so it shows what is refused, replaced or planned away. No rights are enforced, and no instance runs.
@@ -54,18 +56,19 @@ internal sealed class MotoAccount : IDisposable
     }
 
     /// <summary>Reads the account again, and compares it with the graph of this configuration.</summary>
-    public async Task<List<PlannedStep>> PlanAsync(InfraConfig config)
+    /// <param name="refresh">False goes by the state alone.</param>
+    public async Task<List<PlannedStep>> PlanAsync(InfraConfig config, bool refresh = true)
     {
         _folder.Write("graph.tf.json", new TofuFile(await ProgramRun.OfAsync(config), _schema).Write());
-        await TofuAsync("plan", "-out=plan", "-concise");
+        await TofuAsync("plan", "-out=plan", "-concise", $"-refresh={(refresh ? "true" : "false")}");
         var plan = JsonNode.Parse(await TofuAsync("show", "-json", "plan"))!;
         return [.. plan["resource_changes"]!.AsArray().Select(change => PlannedStep.Of(change!)).OfType<PlannedStep>()];
     }
 
     /// <returns>The steps that were taken.</returns>
-    public async Task<List<PlannedStep>> ApplyAsync(InfraConfig config)
+    public async Task<List<PlannedStep>> ApplyAsync(InfraConfig config, bool refresh = true)
     {
-        var steps = await PlanAsync(config);
+        var steps = await PlanAsync(config, refresh);
 
         // The provider mostly sleeps between its looks.
         await TofuAsync("apply", "-parallelism=40", "-concise", "plan");
@@ -77,6 +80,23 @@ internal sealed class MotoAccount : IDisposable
     {
         var resources = JsonNode.Parse(File.ReadAllText(_folder.At("terraform.tfstate")))!["resources"]!.AsArray();
         return resources.Single(resource => $"{resource!["name"]}" == name)!["instances"]![0]!["attributes"]!;
+    }
+
+    /// <summary>Puts another resource of the account in the place of an applied one, as an adoption does.</summary>
+    /// <param name="address">OpenTofu's type and name.</param>
+    public async Task AdoptAsync(string address, string id)
+    {
+        await TofuAsync("state", "rm", address);
+        await TofuAsync("import", address, id);
+    }
+
+    /// <summary>Returns the rights that the calls since the last time have needed.</summary>
+    public List<NeededRight> TakeRights()
+    {
+        var file = _folder.At("rights.jsonl");
+        var lines = File.Exists(file) ? File.ReadAllLines(file) : [];
+        File.Delete(file);
+        return [.. lines.Distinct().Select(line => JsonSerializer.Deserialize<NeededRight>(line, JsonSerializerOptions.Web)!)];
     }
 
     /// <summary>Calls AWS as somebody else would, by boto3's names: <c>CallAsync("ec2", "create_vpc", new { CidrBlock })</c>.</summary>

@@ -1,15 +1,21 @@
 """Starts moto's server, with a few corrections. Without them, the plan after an apply would not be empty."""
+import json
+import sys
 from xml.etree import ElementTree
 
+from moto.core.responses import BaseResponse
 from moto.ec2.models.launch_templates import LaunchTemplate, LaunchTemplateBackend
 from moto.route53.responses import Route53
 from moto.s3.responses import S3Response
 from moto.server import main
 
+sys.dont_write_bytecode = True
+import needed_rights
+
 
 def around(owner, method):
     original = getattr(owner, method)
-    return lambda wrapper: setattr(owner, method, lambda *arguments: wrapper(original, *arguments))
+    return lambda wrapper: setattr(owner, method, lambda *arguments, **named: wrapper(original, *arguments, **named))
 
 
 @around(Route53, "_get_bool_param")
@@ -31,6 +37,14 @@ def a_bucket_keeps_the_tags_of_its_creation(original, call, request, bucket, que
         tags = ElementTree.fromstring(call.body).iterfind("{*}Tags/{*}Tag")
         call.backend.put_bucket_tagging(bucket, {tag.findtext("{*}Key"): tag.findtext("{*}Value") for tag in tags})
     return answer
+
+
+@around(BaseResponse, "setup_class")
+def each_call_is_recorded(original, call, *arguments, **named):
+    original(call, *arguments, **named)
+    if "Authorization" in call.headers:
+        with open("rights.jsonl", "a") as record:
+            record.write("".join(json.dumps(right) + "\n" for right in needed_rights.of(call)))
 
 
 # Moto would answer with the tags of a template's creation for ever.

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using Amazon.EC2;
 using Amazon.EC2.Model;
 using Amazon.Runtime;
@@ -40,15 +41,55 @@ public sealed class AccountFitTests
     }
 
     [Theory]
-    [InlineData($"arn:aws:iam::{Account}:root", false, false)]
-    [InlineData(Scaling, true, false)]
-    [InlineData("*", true, true)]
-    public async Task Key_OfTheCompany_MustAdmitThoseWhoUseIt(string principal, bool fitsWhenGiven, bool fitsAsTheDefault)
+    [InlineData($"arn:aws:iam::{Account}:root", "(?s)admit Auto Scaling.*admit CloudWatch Logs", false)]
+    [InlineData(Scaling, "(?s)^[^.]*admit CloudWatch Logs.*admit the roles", false)]
+    [InlineData("*", "^$", true)]
+    public async Task Key_OfTheCompany_MustAdmitThoseWhoUseIt(string principal, string whenGiven, bool fitsAsTheDefault)
     {
         (_policy, _defaultKey) = (PolicyFor(principal), Key);
 
-        Assert.Matches(fitsWhenGiven ? "^$" : $"let {Scaling} use it", await RefusalAsync($"kmsKey={Key}"));
+        Assert.Matches(whenGiven, await RefusalAsync($"kmsKey={Key}"));
         Assert.Matches(fitsAsTheDefault ? "^$" : $"set kmsKey={Key}", await RefusalAsync(""));
+    }
+
+    [Fact]
+    public async Task Policy_ThatARefusalPrints_PassesWholeAndIsRefusedWithoutAnyOneAction()
+    {
+        var refusal = await RefusalAsync($"kmsKey={Key}");
+        var printed = JsonNode.Parse(refusal[refusal.IndexOf('{')..(refusal.LastIndexOf('}') + 1)])!;
+        _policy = printed.ToJsonString();
+        Assert.Empty(await RefusalAsync($"kmsKey={Key}"));
+
+        // The first statement lets the owner administer the key. In the same account it would admit the roles too.
+        var statements = printed["Statement"]!.AsArray();
+        statements.RemoveAt(0);
+        Assert.Equal(4, statements.Count);
+        foreach (var statement in statements)
+        {
+            var actions = statement!["Action"]!.AsArray();
+            foreach (var action in actions.ToList())
+            {
+                actions.Remove(action);
+                _policy = printed.ToJsonString();
+                Assert.Contains($"it lacks {action} of {statement["Sid"]}", await RefusalAsync($"kmsKey={Key}"));
+                actions.Add(action);
+            }
+        }
+
+        _policy = printed.ToJsonString().Replace("log-group:/quorum/", "log-group:/other/");
+        Assert.Contains("does not admit CloudWatch Logs", await RefusalAsync($"kmsKey={Key}"));
+    }
+
+    [Theory]
+    [InlineData("nobody", $"(?s)ami-0c0ffee0 is encrypted.*aws kms create-grant --key-id {Key} .*--allow ami-key")]
+    [InlineData(Scaling, "^$")]
+    public async Task Ami_ThatIsEncrypted_NeedsAutoScalingOnItsOwnKey(string grantee, string refusal)
+    {
+        BlockDeviceMapping root = new() { DeviceName = "/dev/xvda", Ebs = new() { Encrypted = true, SnapshotId = "snap-1" } };
+        _images.Add(new() { Architecture = "x86_64", BlockDeviceMappings = [root] });
+        _grantee = grantee;
+
+        Assert.Matches(refusal, await RefusalAsync("amiId=ami-0c0ffee0"));
     }
 
     [Fact]
@@ -66,7 +107,8 @@ public sealed class AccountFitTests
         (_policy, _grantee, _defaultKey) = (null, Scaling, Key.Replace(Account, "222222222222"));
 
         Assert.Contains($"set kmsKey={_defaultKey}", await RefusalAsync(""));
-        Assert.Empty(await RefusalAsync($"kmsKey={_defaultKey}"));
+        Assert.Matches("(?s)^[^.]*the rest of .* cannot be checked.*--allow key-policy", await RefusalAsync($"kmsKey={_defaultKey}"));
+        Assert.Empty(await RefusalAsync($"kmsKey={_defaultKey};allow=key-policy"));
         Assert.Matches("(?s)cannot be checked.*--allow key-policy", await RefusalAsync($"kmsKey={Key}"));
     }
 
@@ -135,6 +177,7 @@ public sealed class AccountFitTests
     {
         DescribeVpcsRequest => new DescribeVpcsResponse { Vpcs = [_vpc] },
         DescribeImagesRequest => new DescribeImagesResponse { Images = _images },
+        DescribeSnapshotsRequest => new DescribeSnapshotsResponse { Snapshots = [new() { KmsKeyId = Key }] },
         GetEbsDefaultKmsKeyIdRequest => new GetEbsDefaultKmsKeyIdResponse { KmsKeyId = _defaultKey },
         _ => new DescribeDhcpOptionsResponse
         {

@@ -1,4 +1,5 @@
 using Quorum.Features.Alarms;
+using Quorum.Features.Stacks.Company;
 using Quorum.Foundation;
 using Quorum.Smoke;
 using Quorum.Verification;
@@ -29,6 +30,7 @@ public sealed class VerifyCheckTests
             new("es-a1", "i-1", "za", "q-instance", "subnet-a"), new("es-b1", "i-2", "zb", "q-instance", "subnet-b")),
         Volumes = Reading.List<VolumeFact>(new("es-a1", "vol-1", "in-use", "za", true), new("es-b1", "vol-2", "in-use", "zb", true)),
         Routes = Reading.List<RouteFact>(new("subnet-a", "nat-1", "active"), new("subnet-b", "nat-2", "active")),
+        ForeignRules = new ForeignRules([], 0),
         Bastion = new BastionFact("i-9", "Online", true),
         Upgrade = "8.16.6 → 8.17.2",
         Repositories = Reading.List("quorum"),
@@ -111,6 +113,8 @@ public sealed class VerifyCheckTests
         new("a volume in error", "data-volumes", "vol-1 of es-a1 is error", f => Volume(f, v => v with { State = "error" })),
         new("a subnet without a way out", "subnets-routable", "subnet-a has no route",
             f => f with { Routes = Reading.List(new RouteFact("subnet-a", "", "")) }),
+        new("a port that somebody opened", "firewall", "lets 0.0.0.0/0 in",
+            f => f with { ForeignRules = new ForeignRules(["sg-slots lets 0.0.0.0/0 in"], 0) }),
         new("a NAT gateway that is gone", "subnets-routable", "nat-1, which is a blackhole",
             f => f with { Routes = Reading.List(new RouteFact("subnet-a", "nat-1", "blackhole")) }),
         new(

@@ -89,6 +89,9 @@ internal sealed class Commands(string buckets, LocalAccessKey administrator, str
         }
         catch (RefusedCallException refused)
         {
+            foreach (var create in refused.FailedCreates)
+                Tell(new { resOpFailedEvent = new { metadata = new { op = "create", create.Urn, create.Type, @new = create } } });
+
             TellError(refused.Urn, refused.Reason);
             throw new CliException("update failed");
         }
@@ -98,9 +101,13 @@ internal sealed class Commands(string buckets, LocalAccessKey administrator, str
     {
         var plan = await engine.PreviewAsync(args.Contains("--refresh"), default);
         var present = new { outputs = new { tags = plan.PresentTags.ToDictionary(key => key, _ => "") } };
+        foreach (var gone in plan.Gone)
+            Tell(new { resOutputsEvent = new { metadata = new { op = "refresh", gone.Urn, gone.Type, old = gone } } });
+
         foreach (var step in plan.Steps)
         {
-            var metadata = new { op = $"{step.Operation}".ToLowerInvariant(), step.Urn, step.Type, old = present };
+            var wanted = plan.Creates.FirstOrDefault(create => create.Urn == step.Urn);
+            var metadata = new { op = $"{step.Operation}".ToLowerInvariant(), step.Urn, step.Type, old = present, @new = wanted };
             Tell(new { resourcePreEvent = new { metadata } });
         }
 
@@ -145,7 +152,19 @@ internal sealed class Commands(string buckets, LocalAccessKey administrator, str
 
     private object ExportOf(StackState stack)
     {
-        object[] resources = [new { urn = RootUrn, type = PulumiExport.RootType, stack.Graph.Outputs }, .. stack.Graph.Resources];
+        var known = stack.Graph.Resources.Select(each => new
+        {
+            each.Type,
+            each.Urn,
+            each.Parent,
+            each.Custom,
+            each.Id,
+            each.Dependencies,
+            each.Protect,
+            each.Inputs,
+            outputs = each.Inputs,
+        });
+        object[] resources = [new { urn = RootUrn, type = PulumiExport.RootType, stack.Graph.Outputs }, .. known];
         var pending = stack.Pending.Select(each => new { type = each.Kind, resource = each.Resource with { Id = null } });
         return new { version = 3, deployment = new { resources, pending_operations = pending } };
     }

@@ -28,12 +28,28 @@ public sealed class EmbeddedEngineTests : Story
         await StepAsync(2, () => engine.RefreshAsync(default));
         await StepAsync(3, engine.UnlockAsync);
         await StepAsync(4, () => engine.RefreshAsync(default));
-        var adopted = state.Pending.ToDictionary(each => each.Resource.Urn, each => each.Resource.Id!);
-        await StepAsync(6, () => engine.MendAsync(new(adopted, []), default));
+        await StepAsync(6, () => engine.MendAsync(new() { Adopted = [.. state.PendingCreates] }, default));
         await StepAsync(7, () => engine.RefreshAsync(default));
         await StepAsync(8, () => engine.ApplyAsync(false, default), refusing: "es-b1-group");
         await StepAsync(9, () => engine.ApplyAsync(false, default));
         await StepAsync(10, async () => Assert.True((await engine.PreviewAsync(true, default)).IsEmpty));
+
+        var provider = Lab.World.Get<Provider>();
+        Lab.World.Do(() => provider.Remove(Lab.World.Get<ResourceStore>().Graph.Resources.Single(each => each.Name == "es-a1-data")));
+        StackPlan afterTheLoss = null!;
+        await StepAsync(21, async () => afterTheLoss = await engine.PreviewAsync(true, default));
+        Assert.Equal(
+            Recorded.Steps(21, "resOutputsEvent").Where(step => !step.EndsWith("old+new")),
+            [$"refresh {afterTheLoss.Gone.Single().Name} old", $"create {afterTheLoss.Creates.Single().Name} new"]);
+        Assert.Equal((1, 0), (afterTheLoss.Steps.Count, afterTheLoss.Blocked.Count));
+
+        await engine.MendAsync(new() { Forgotten = [state.Graph.Named("smoke-document")!.Urn] }, default);
+        var failure = await Assert.ThrowsAsync<RefusedCallException>(() => engine.ApplyAsync(false, default));
+        await StepAsync(22, () => Task.FromException(failure));
+        Assert.Equal(Recorded.Steps(22, "resOpFailedEvent"), failure.FailedCreates.Select(create => $"create {create.Name} new"));
+        Assert.Empty(state.Pending);
+        await engine.MendAsync(new() { Adopted = failure.FailedCreates }, default);
+        await StepAsync(9, () => engine.ApplyAsync(true, default));
 
         var plan = DestroyPlan.Of(state.Graph, []);
         await StepAsync(12, () => engine.DestroyAsync([], default));

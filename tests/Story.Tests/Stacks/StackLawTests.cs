@@ -1,6 +1,7 @@
 using Quorum.Features.Stacks;
 using Quorum.Features.Stacks.Finding;
 using Quorum.Infra;
+using Quorum.LocalCloud.Apply;
 using Quorum.LocalCloud.Ssm;
 using Quorum.Models.Kernel;
 using Quorum.Provisioning;
@@ -24,6 +25,16 @@ public sealed class StackLawTests
     public Task Change_BrokenAtSomeResources_IsFinishedByThePrintedCommand() =>
         PlayAsync(StackChange.All[CommitSeed.Value % (ulong)StackChange.All.Length].Name, PointsInASample);
 
+    [Theory]
+    [InlineData("first-run")]
+    [InlineData("growth")]
+    [Trait(Tier.Name, Tier.Scheduled)]
+    [Trait("Weight", "30")]
+    public Task Resource_DeletedByHand_IsNamedAndMadeAgain(string change) => DeleteAsync(change, int.MaxValue);
+
+    [Fact]
+    public Task SomeResources_DeletedByHand_AreNamedAndMadeAgain() => DeleteAsync("first-run", PointsInASample);
+
     [Fact]
     [Trait(Tier.Name, Tier.Ci)]
     public async Task Law_WithPlantedBugs_Fails()
@@ -32,11 +43,17 @@ public sealed class StackLawTests
         var trial = await StackTrial.BeginAsync(lab, StackChange.All[0]);
         var journal = Path.Combine(lab.Copy.LocalFolder, "stack.journal");
 
-        Assert.Contains("too much: the account has es-a1-data", await FailureAsync("es-a1-data", DropThePendingCreate));
-        Assert.Contains("already exists", await FailureAsync("bastion-https", DropThePendingCreate));
+        Assert.Contains("too much: the account has nat-a", await FailureAsync("nat-a", DropThePendingCreate));
+        Assert.Contains("already exists", await FailureAsync("role-task", DropThePendingCreateAndTheTags));
         Assert.Contains("is locked by", await FailureAsync("vpc", DropTheNote));
 
         void DropThePendingCreate() => File.WriteAllLines(journal, File.ReadAllLines(journal)[..^1]);
+
+        void DropThePendingCreateAndTheTags()
+        {
+            DropThePendingCreate();
+            lab.World.Get<ResourceStore>().Graph.Resources.Single(each => each.Name == "role-task").Inputs.Remove("tags");
+        }
 
         void DropTheNote() => lab.World.Do(() => lab.World.Get<ParameterStore>().Delete(StackRecord.ParameterOf(lab.Settings)));
 
@@ -56,22 +73,28 @@ public sealed class StackLawTests
         Assert.Equal(Finders.ByType.Keys.Order(), graph.Resources.Where(each => each.Custom).Select(each => each.Type).Distinct().Order());
     }
 
-    private static async Task PlayAsync(string name, int most)
+    private static Task PlayAsync(string name, int most) =>
+        SampleAsync(name, most, trial => trial.Points, (trial, point) => trial.PlayAsync(point));
+
+    private static Task DeleteAsync(string name, int most) =>
+        SampleAsync(name, most, trial => trial.Made, (trial, resource) => trial.DeleteByHandAsync(resource));
+
+    private static async Task SampleAsync<T>(string name, int most, Func<StackTrial, List<T>> all, Func<StackTrial, T, Task> play)
     {
         var change = StackChange.All.Single(each => each.Name == name);
         await using var lab = await Lab.OpenAsync(change.Shape);
         var trial = await StackTrial.BeginAsync(lab, change);
         var chance = new SeededRandom(CommitSeed.Value).Fork(name);
-        var points = trial.Points.OrderBy(_ => chance.NextUInt64()).Take(most).ToList();
+        var points = all(trial).OrderBy(_ => chance.NextUInt64()).Take(most).ToList();
         Assert.NotEmpty(points);
 
         var failures = new List<string>();
         foreach (var point in points)
         {
-            if (await Record.ExceptionAsync(() => trial.PlayAsync(point)) is not { } failure) continue;
+            if (await Record.ExceptionAsync(() => play(trial, point)) is not { } failure) continue;
 
             var details = failures.Count < FailuresShown ? $"{failure}\n{lab.Printed}" : failure.Message.Split('\n')[0];
-            failures.Add($"{point.Mishap} at {point.Resource}: {details}");
+            failures.Add($"{point}: {details}");
         }
 
         TestContext.Current.TestOutputHelper!.WriteLine($"[COUNT] {points.Count} points of the law of the stack");

@@ -13,20 +13,26 @@ using static Quorum.Testing.PromiseBrokenException;
 
 namespace Quorum.Stories.Stacks;
 
-internal enum Mishap { Refused, DeadBefore, DeadAfter }
+internal enum Mishap { Refused, DeadBefore, DeadAfter, Unanswered }
 
 /// <param name="Place">Of the resource's call among all writes of the command.</param>
 internal sealed record StackPoint(string Resource, int Place, Mishap Mishap);
 
 /// <summary>
-/// The law for one change: whatever fails or dies at a resource, the first printed command finishes it from another machine.
-/// The account and the stack are then as without the mishap.
+/// The law for one change: whatever fails, dies or gets no answer at a resource, the first printed command finishes it
+/// from another machine. The account and the stack are then as without the mishap.
 /// </summary>
 internal sealed class StackTrial(Lab lab, StackChange change, SavedState start)
 {
+    private static readonly string[] HoldData = [ResourceTypes.Bucket, ResourceTypes.Key, ResourceTypes.LogGroup, ResourceTypes.Volume];
+
     private List<string> _end = [];
+    private SavedState? _done;
 
     public List<StackPoint> Points { get; } = [];
+
+    /// <summary>The resources that the account has when the change is done.</summary>
+    public List<string> Made { get; } = [];
 
     private ResourceStore Account => lab.World.Get<ResourceStore>();
 
@@ -45,11 +51,13 @@ internal sealed class StackTrial(Lab lab, StackChange change, SavedState start)
         if (change.Instead is not null) await trial.MustAsync(change.Instead(lab));
 
         trial._end = await trial.FactsAsync();
+        trial.Made.AddRange(trial.Account.Graph.Resources.Where(resource => resource.Custom).Select(resource => resource.Name));
         trial.Points.AddRange(
             from write in runner.Writes.Index()
             where write.Item.Resource is not null
             from mishap in Enum.GetValues<Mishap>()
             select new StackPoint(write.Item.Resource!, write.Index, mishap));
+        trial._done = await lab.SaveAsync();
         return trial;
     }
 
@@ -57,27 +65,81 @@ internal sealed class StackTrial(Lab lab, StackChange change, SavedState start)
     public async Task PlayAsync(StackPoint point, Action? plantedBug = null)
     {
         await lab.RestoreAsync(start);
-        var said = point.Mishap == Mishap.Refused ? await RefuseAsync(point) : await DieAsync(point);
+        var said = await (point.Mishap switch
+        {
+            Mishap.Refused => RefuseAsync(point),
+            Mishap.Unanswered => LoseTheAnswerAsync(point),
+            _ => DieAsync(point),
+        });
         RequireClosedBucket();
         var volumes = lab.World.Get<Inventory>().Volumes.ToDictionary(volume => volume.Slot, volume => volume.Id);
         plantedBug?.Invoke();
 
-        var next = change.Instead?.Invoke(lab) ?? PrintedAdvice.First(said)?.Commands[0];
-        Require(next is not null, "no command was printed");
+        if (change.Instead is not null || said is not null)
+        {
+            var next = change.Instead?.Invoke(lab) ?? PrintedAdvice.First(said!)?.Commands[0];
+            Require(next is not null, "no command was printed");
 
-        // The record of what is under way keeps no consent, so the person gives it again.
-        var consent = Regex.Match(change.Command, @" --(confirm|allow) \S+").Value;
-        await new Runner().RunAsync(() => MustAsync(next!.Contains(consent) ? next : next + consent));
+            // The record of what is under way keeps no consent, so the person gives it again.
+            var consent = Regex.Match(change.Command, @" --(confirm|allow) \S+").Value;
+            await new Runner().RunAsync(() => MustAsync(next!.Contains(consent) ? next : next + consent));
+        }
 
-        var end = await FactsAsync();
-        string[] differences =
-            [.. end.Except(_end).Select(fact => $"too much: {fact}"), .. _end.Except(end).Select(fact => $"missing: {fact}")];
-        Require(differences is [], string.Join('\n', differences));
+        await RequireTheEndAsync();
         foreach (var volume in lab.World.Get<Inventory>().Volumes)
             Require(volumes.GetValueOrDefault(volume.Slot, volume.Id) == volume.Id, $"the volume of {volume.Slot} was made anew");
     }
 
-    private async Task<string> RefuseAsync(StackPoint point)
+    /// <summary>
+    /// Deletes a resource by hand once the change is done. The dry run and the run name it, and say what was lost with it.
+    /// The deploy role makes it again, or prints the command for an administrator.
+    /// </summary>
+    public async Task DeleteByHandAsync(string name)
+    {
+        await lab.RestoreAsync(_done!);
+        var resource = Account.Graph.Resources.Single(each => each.Name == name);
+        if (resource.Type == ResourceTypes.Volume) new VolumeByHand(lab, resource.Slot).Delete();
+        else lab.World.Do(() => lab.World.Get<Provider>().Remove(resource));
+
+        var planned = await lab.MustAsync("ProvisionInfra --dry-run");
+        var run = await RunAsync("ProvisionInfra");
+        foreach (var said in (string[])[planned.Output, run.Output])
+        {
+            Require(said.Contains($"{name}: is gone"), $"it is not named as gone: {said}");
+            Require(Regex.IsMatch(said, "warning: .* (is|are) (lost|deleted)") == HoldData.Contains(resource.Type), $"its loss: {said}");
+        }
+
+        if (!run.Succeeded)
+        {
+            Require(run.Output.Contains("Log in as an administrator"), run.Output);
+            run = await lab.MustAsync("ProvisionInfra");
+        }
+
+        Require(Regex.IsMatch(run.Output, $@"will make again: \w+ {name}\b"), $"its repair is not named: {run.Output}");
+        if (change.HasNodes) await MustAsync("Deploy");
+        await RequireTheEndAsync();
+    }
+
+    private async Task RequireTheEndAsync()
+    {
+        var end = await FactsAsync();
+        string[] differences =
+            [.. end.Except(_end).Select(fact => $"too much: {fact}"), .. _end.Except(end).Select(fact => $"missing: {fact}")];
+        Require(differences is [], string.Join('\n', differences));
+    }
+
+    /// <returns>Null when the command got done all the same.</returns>
+    private async Task<string?> LoseTheAnswerAsync(StackPoint point)
+    {
+        LabRun run = null!;
+        lab.World.Do(() => lab.World.Get<Provider>().Unanswered.Add(point.Resource));
+        await new Runner().RunAsync(async () => run = await RunAsync(change.Command));
+        Require(lab.World.Get<Provider>().Unanswered.Count == 0, "no answer was lost");
+        Require(run.Output.Contains($"{point.Resource}: {(run.Succeeded ? "adopted" : "RequestError")}"), $"it is not named: {run.Output}");
+        return run.Succeeded ? null : run.Output;
+    }
+
+    private async Task<string?> RefuseAsync(StackPoint point)
     {
         LabRun run = null!;
         await new Runner().RunAsync(async () => run = await lab.RefusingAsync(point.Resource, () => RunAsync(change.Command)));
@@ -85,7 +147,7 @@ internal sealed class StackTrial(Lab lab, StackChange change, SavedState start)
         return run.Output;
     }
 
-    private async Task<string> DieAsync(StackPoint point)
+    private async Task<string?> DieAsync(StackPoint point)
     {
         var runner = new Runner(point.Place, isWritten: point.Mishap == Mishap.DeadAfter);
         await runner.RunAsync(() => RunAsync(change.Command));

@@ -62,7 +62,9 @@ namespace Pulumi.Automation.Events
     public sealed record StepEventMetadata(
         OperationType Op, string Urn, string Type, StepEventStateMetadata? Old, StepEventStateMetadata? New);
 
-    public sealed record StepEventStateMetadata(bool? Protect, IImmutableDictionary<string, object> Outputs);
+    public sealed record StepEventStateMetadata(
+        string Id, string Parent, bool? Custom, bool? Protect,
+        IImmutableDictionary<string, object> Inputs, IImmutableDictionary<string, object> Outputs);
 
     public sealed record SummaryEvent(Dictionary<OperationType, int>? ResourceChanges);
 }

@@ -1,15 +1,17 @@
+using Quorum.Clients.Aws;
 using Quorum.Elasticsearch;
 using Quorum.Features.Declarations;
+using Quorum.Features.Stacks.Company;
 using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Secrets;
 
 namespace Quorum.Cluster.Declarations;
 
-/// <summary>What a smoke test finds changed by hand, of the things that were deployed from <c>cluster/</c>.</summary>
+/// <summary>What a smoke test finds changed by hand, in what was deployed from <c>cluster/</c> and in the firewall.</summary>
 internal sealed record DriftReport(IReadOnlyList<string> Changes)
 {
-    private string? WhyUnread { get; init; }
+    private IReadOnlyList<string> Unread { get; init; } = [];
 
     private bool TriedLogins { get; init; } = true;
 
@@ -17,9 +19,7 @@ internal sealed record DriftReport(IReadOnlyList<string> Changes)
     {
         get
         {
-            foreach (var change in Changes) yield return new(StageOutcome.Warning, change);
-            if (WhyUnread is not null)
-                yield return new(StageOutcome.Warning, $"cluster/ was not compared: {WhyUnread}");
+            foreach (var warning in Changes.Concat(Unread)) yield return new(StageOutcome.Warning, warning);
             if (!TriedLogins) yield return new("not compared", "the users' passwords, which this run cannot try");
         }
     }
@@ -29,14 +29,33 @@ internal sealed record DriftReport(IReadOnlyList<string> Changes)
     {
         get
         {
-            if (WhyUnread is not null) return "";
+            if (Changes.Count > 0) return string.Join('\n', Changes);
 
-            return Changes.Count == 0 ? "none" : string.Join('\n', Changes);
+            return Unread.Count == 0 ? "none" : "";
         }
     }
 
     /// <summary>Reads as the smoke user. A failure is only reported, because the smoke test has its own verdict.</summary>
     public static async Task<DriftReport> ReadAsync(ProvisionedCluster cluster, CancellationToken cancellation)
+    {
+        var context = cluster.Context;
+        var report = await OfTheFolderAsync(cluster, cancellation);
+        try
+        {
+            var stack = await context.Provisioning().ReadAsync(context.Settings, cancellation);
+            var rules = await AwsFailures.Explain(
+                "The security groups were not compared",
+                ForeignRules.Right,
+                () => ForeignRules.ReadAsync(context.Aws.Ec2, stack.Graph, cancellation));
+            return report with { Changes = [.. rules.Dangers, .. report.Changes] };
+        }
+        catch (StageException unread)
+        {
+            return report with { Unread = [.. report.Unread, unread.Message] };
+        }
+    }
+
+    private static async Task<DriftReport> OfTheFolderAsync(ProvisionedCluster cluster, CancellationToken cancellation)
     {
         try
         {
@@ -48,7 +67,7 @@ internal sealed record DriftReport(IReadOnlyList<string> Changes)
         }
         catch (Exception unread) when (unread is StageException or ElasticsearchException)
         {
-            return new([]) { WhyUnread = unread.Message };
+            return new([]) { Unread = [$"cluster/ was not compared: {unread.Message}"] };
         }
     }
 }

@@ -96,7 +96,7 @@ internal sealed class DeploymentPlanner(StageContext context)
             Kibana = kibana,
             Refusal = obstacles.Refusal,
             Administrator = _checkout.ForAnAdministrator(stack?.Steps ?? []),
-            Warnings = [.. goesBack, .. endings.Warnings],
+            Warnings = [.. goesBack, .. stack?.Warnings ?? [], .. endings.Warnings],
         };
     }
 

@@ -38,6 +38,8 @@ internal sealed record VerifyCommand : Command
         using var downloads = new HttpClient(Wire.Through(CaBundle.Handler()));
         var reader = new VerifyReader(context.Aws, context.Settings, cluster.Infra, downloads, context.Clock);
         var facts = await reader.ReadAsync(running, client, writes, run.Cancellation);
+        var stack = await context.Provisioning().ReadAsync(context.Settings, run.Cancellation);
+        facts = facts with { ForeignRules = await reader.ForeignRulesAsync(stack.Graph, run.Cancellation) };
 
         var result = VerifyResult.Of(facts, VerifyChecks.All, run.Progress, started, context.Clock.Now - started);
         var outcome = Judge(result);

@@ -37,6 +37,7 @@ internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
         var plan = await teardown.PlanAsync(run.Cancellation);
         await RequireOneShapeAsync(context, stack.State.Graph, plan, run.Cancellation);
 
+        stack.Log.TellPlan(Teardown.StepsOf(stack.State.Graph, plan), "will");
         await NameForeignThingsAsync(run, stack.State.Graph);
         if (!IsConfirmed(plan, run.Settings.ClusterName, run.Output))
         {
@@ -75,6 +76,7 @@ internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
         var context = run.Context;
         var stage = new DestroyStage(context.Clock) { Clients = context.StackClients };
         var (plan, stack, unread) = await stage.PreviewAsync(run.Settings, Named, run.Cancellation);
+        if (stack is not null) new StackLog(run.Progress).TellPlan(Teardown.StepsOf(stack, plan), "would");
         if (stack is not null && !await context.IsLocalCloudDownAsync(run.Cancellation))
         {
             Teardown.RequireRights(await context.StackSettingsAsync(run.Cancellation), stack, plan);
@@ -105,6 +107,8 @@ internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
         var things = await new ForeignThings(aws.Ecs, aws.Signed, run.Settings.Infra, stack, run.Cancellation).FindAsync();
         if (things.Count > 0) run.Output.Say("Quorum did not make these, and they go with the cluster:");
         foreach (var thing in things) run.Output.Say($"  {thing}");
+
+        await new NetworkGuests(aws.Ec2, stack).RequireNoneAsync(run.Settings.Provision.Allow, run.Cancellation);
     }
 
     /// <summary>

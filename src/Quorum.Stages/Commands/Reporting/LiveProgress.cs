@@ -62,6 +62,13 @@ public sealed class LiveProgress : IProgress<StageProgress>
         lock (_lock)
         {
             var now = _clock.Now;
+            if (value.IsNotice)
+            {
+                Clear();
+                Print(value, now);
+                return;
+            }
+
             var known = _items.TryGetValue(value.Item, out var item);
             var due = _everything ? !known || item.State != value.State || now - item.Printed >= LineEvery : now - _said >= AnyLineEvery;
             due &= _live is null;

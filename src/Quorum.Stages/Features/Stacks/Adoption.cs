@@ -6,18 +6,17 @@ using Quorum.Provisioning;
 
 namespace Quorum.Features.Stacks;
 
-/// <summary>Decides what becomes of each create that was under way when a run died. It only reads.</summary>
+/// <summary>Decides what becomes of each create whose end is unknown. It only reads.</summary>
 /// <param name="allowed">A person drops a create about which Quorum is unsure with <c>forget-NAME</c>.</param>
 internal sealed class Adoption(Func<GraphResource, Task<Found>> find, IReadOnlyCollection<string> allowed)
 {
-    /// <returns>The id for the URN of each resource to adopt. The other creates never happened.</returns>
+    /// <returns>The resources to adopt, each with its id. The other creates never happened.</returns>
     /// <exception cref="StageException">It cannot be told for some of them. All are named.</exception>
-    public async Task<Dictionary<string, string>> DecideAsync(StackState state)
+    public async Task<List<GraphResource>> DecideAsync(StackState state)
     {
-        var adopted = new Dictionary<string, string>();
+        var adopted = new List<GraphResource>();
         var doubts = new List<(GraphResource Resource, string Why)>();
-        var creates = state.Pending.Where(operation => operation.Kind == PendingOperation.Creating).Select(operation => operation.Resource);
-        foreach (var resource in creates.Where(each => each.Custom && !allowed.Contains(Consent(each))).DistinctBy(each => each.Urn))
+        foreach (var resource in state.PendingCreates.Where(each => !allowed.Contains(Consent(each))))
         {
             var found = await AwsFailures.Explain(
                 "AWS could not be asked what an interrupted update has made", "those to list it", () => find(resource));
@@ -28,7 +27,7 @@ internal sealed class Adoption(Func<GraphResource, Task<Found>> find, IReadOnlyC
             if (known is not null && found.IsAName) continue;
 
             if (DoubtAbout(found, strays, known) is { } doubt) doubts.Add((resource, doubt));
-            else if (strays is [var only]) adopted[resource.Urn] = only;
+            else if (strays is [var only]) adopted.Add(resource with { Id = only });
         }
         return doubts.Count == 0 ? adopted : throw Unsure(doubts);
     }
@@ -48,7 +47,7 @@ internal sealed class Adoption(Func<GraphResource, Task<Found>> find, IReadOnlyC
         var lines = doubts.Select(doubt => $"{Environment.NewLine}  {doubt.Resource.Name} ({doubt.Resource.Type}): {doubt.Why}");
         var forget = Advice.Again.With("--allow", string.Join('+', doubts.Select(doubt => Consent(doubt.Resource))));
         return new(
-            $"No resource was changed. An update died while it created these, and Quorum cannot tell what to adopt:{string.Concat(lines)}",
+            $"An update was broken off while it created these, and Quorum cannot tell what to adopt:{string.Concat(lines)}",
             $"look at each in AWS, and remove what is there twice or half made; a volume may hold data: {Advice.Docs("runner-died")}\n"
                 + $"if Quorum cannot look it up, and the account has none that the stack lacks: {forget}");
     }

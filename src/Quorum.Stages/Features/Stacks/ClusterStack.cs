@@ -1,6 +1,5 @@
 using Quorum.Aws;
 using Quorum.Features.Stacks.Engines;
-using Quorum.Features.Stacks.Finding;
 using Quorum.Foundation;
 using Quorum.Provisioning;
 using Quorum.Provisioning.Pinning;
@@ -23,11 +22,14 @@ internal sealed class ClusterStack : IDisposable
     {
         (_access, Settings, _progress) = (access, settings, progress);
         Engine = access.EngineOf(settings, writes, progress);
+        Log = new(progress);
     }
 
     public QuorumSettings Settings { get; }
 
     public IStackEngine Engine { get; }
+
+    public StackLog Log { get; }
 
     public StackState State { get; private set; } = StackState.Missing;
 
@@ -64,14 +66,7 @@ internal sealed class ClusterStack : IDisposable
         // The refresh comes first because it needs the lock: an update that still runs has pending operations too.
         await Engine.ConfigureAsync(AmiLock.Pinned(Settings), cancellation);
         await RefreshAsync(cancellation);
-        if (State.Pending.Count == 0) return;
-
-        var adopted = await DecideAdoptionAsync(cancellation);
-        await WriteAsync(() => Engine.MendAsync(new(adopted, []), cancellation), cancellation, staysOnRecord: true);
-        await RefreshAsync(cancellation);
-
-        foreach (var resource in State.Graph.Resources.Where(resource => adopted.ContainsKey(resource.Urn)))
-            _progress.Report(new(resource.Name, "adopted", Detail: adopted[resource.Urn]));
+        if (State.Pending.Count > 0) await new Strays(this, cancellation).SettlePendingAsync();
     }
 
     /// <summary>Takes resources out of the state, and leaves them in the account. The next update makes new ones.</summary>
@@ -79,25 +74,27 @@ internal sealed class ClusterStack : IDisposable
     {
         if (resources.Count == 0) return;
 
-        var mend = new StackMend(new Dictionary<string, string>(), []) { Forgotten = [.. resources.Select(resource => resource.Urn)] };
         await Engine.ConfigureAsync(AmiLock.Pinned(Settings), cancellation);
-        await WriteAsync(() => Engine.MendAsync(mend, cancellation), cancellation);
-        await ReadAsync(cancellation);
-        foreach (var resource in resources) _progress.Report(new(resource.Name, "is made anew", Detail: "the former one is kept"));
+        await MendAsync(new() { Forgotten = [.. resources.Select(resource => resource.Urn)] }, cancellation);
+        foreach (var resource in resources) Log.Tell(resource.Name, "is made anew", "the former one is kept");
     }
 
-    public Task<Dictionary<string, string>> DecideAdoptionAsync(CancellationToken cancellation)
+    /// <param name="staysOnRecord">A refresh must follow.</param>
+    public async Task MendAsync(StackMend mend, CancellationToken cancellation, bool staysOnRecord = false)
     {
-        var lookup = new Lookup(
-            service => Clients.Signed(service), () => Clients.Kms(), Settings.AccountId, Settings.Region, cancellation);
-        return new Adoption(lookup.FindAsync, Settings.Provision.Allow).DecideAsync(State);
+        await WriteAsync(() => Engine.MendAsync(mend, cancellation), cancellation, staysOnRecord);
+        await ReadAsync(cancellation);
     }
 
     public async Task RefreshAsync(CancellationToken cancellation)
     {
         _progress.Report(new(Settings.Profile, "reading the account's state"));
+        var known = State.Graph.Resources.Where(resource => resource.Custom);
+        var settled = known.ExceptBy(State.Pending.Select(operation => operation.Resource.Urn), resource => resource.Urn).ToList();
+
         await WriteAsync(() => Engine.RefreshAsync(cancellation), cancellation);
         await ReadAsync(cancellation);
+        Log.TellGone(settled.Where(resource => State.Graph.ByUrn(resource.Urn) is null));
     }
 
     public async Task UnprotectAsync(IEnumerable<string> urns, CancellationToken cancellation)
@@ -127,7 +124,7 @@ internal sealed class ClusterStack : IDisposable
             // Pulumi can only remove all locks at once, so all of them must be ours.
             if (!locked.AreAll(held => earlier.Any(run => run.HasLeft(held, Clients.HoldsClusterLock)))) throw;
 
-            _progress.Report(new(Settings.Profile, "removing the lock of a run that died"));
+            Log.Tell(Settings.Profile, "removing the lock of a run that died");
             await Engine.UnlockAsync();
             _record = _record! with { Runs = [] };
             await WriteAsync(command, cancellation, staysOnRecord);

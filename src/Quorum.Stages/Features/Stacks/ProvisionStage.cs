@@ -33,6 +33,11 @@ public sealed class ProvisionStage(
     /// <summary>Finds the volumes that a slot has given up. It is null when nobody asks EC2.</summary>
     internal ReplacedVolumes? Replaced { get; init; }
 
+    /// <summary>Finds the volumes that slots have without the stack's knowledge. It is null when nobody asks EC2.</summary>
+    internal SlotVolumes? Volumes { get; init; }
+
+    internal WholeWithout IsWholeWithout { get; init; } = (_, _) => Task.FromResult(false);
+
     private StackAccess Access => new(clock ?? SystemClock.Instance, handler, Clients);
 
     /// <exception cref="StageException">A guard stopped the plan, or provisioning failed.</exception>
@@ -44,6 +49,21 @@ public sealed class ProvisionStage(
 
         settings = await KeptAsync(stack, cancellation);
         await RequireFitAsync(stack, progress, cancellation);
+        var plan = await UpdateAsync(stack, settings, progress, cancellation);
+        await stack.NoteHomeAsync(cancellation);
+
+        var outputs = OutputsReader.Read(stack.State.Graph.Outputs);
+        var local = await LocalReportAsync(settings, cancellation);
+        var outcome = StackWords.Of(plan, outputs, settings.Profile, local, stack.Log.Adopted);
+        string[] warnings = [.. plan.Warnings, .. await ForeignRulesAsync(stack, cancellation)];
+        foreach (var warning in warnings) outcome = outcome.With(StageOutcome.Warning, warning);
+        return new(outcome, local?.Locate(outputs) ?? outputs, plan.Changes);
+    }
+
+    /// <returns>The first plan that has passed the guards. A later one has only what a failure has left of it.</returns>
+    private async Task<StackPlan> UpdateAsync(
+        ClusterStack stack, QuorumSettings settings, IProgress<StageProgress> progress, CancellationToken cancellation)
+    {
         var preview = new UpdatePreview(stack.Engine, stack.State.Graph, AmiLock.Pinned(settings), progress);
         progress.Report(new(settings.Profile, "planning"));
         var plan = await GuardedPlanAsync();
@@ -56,25 +76,38 @@ public sealed class ProvisionStage(
             if (plan.Blocked.Intersect(lifted).Any()) break;
         }
 
-        if (!plan.IsEmpty)
+        if (plan.IsEmpty) return plan;
+
+        if (BeforeUpdate is not null) await BeforeUpdate(plan.Steps, cancellation);
+        stack.Log.TellPlan(plan, "will");
+        progress.Report(new(settings.Profile, "updating", Detail: StackWords.Describe(plan)));
+        try
         {
-            if (BeforeUpdate is not null) await BeforeUpdate(plan.Steps, cancellation);
-            progress.Report(new(settings.Profile, "updating", Detail: StackWords.Describe(plan)));
             var refresh = settings.Provision.Refresh && preview.MayRefresh;
             await stack.WriteAsync(() => stack.Engine.ApplyAsync(refresh, cancellation), cancellation);
             await stack.ReadAsync(cancellation);
         }
-        await stack.NoteHomeAsync(cancellation);
+        catch (StackException failure)
+        {
+            if (!await new Strays(stack, cancellation).AdoptAfterAsync(failure)) throw;
 
-        var outputs = OutputsReader.Read(stack.State.Graph.Outputs);
-        var local = await LocalReportAsync(settings, cancellation);
-        return new(StackWords.Of(plan, outputs, settings.Profile, local), local?.Locate(outputs) ?? outputs, plan.Changes);
+            await UpdateAsync(stack, settings, progress, cancellation);
+        }
+
+        return plan;
 
         async Task<StackPlan> GuardedPlanAsync()
         {
             var previewed = await preview.RunAsync(settings.Provision.Refresh, cancellation);
-            await GuardAsync(stack, previewed, settings, cancellation);
-            return previewed;
+            if (await SuccessorsAsync(stack, previewed, cancellation) is [_, ..] successors)
+            {
+                await stack.MendAsync(new() { Adopted = successors }, cancellation, staysOnRecord: true);
+                await stack.RefreshAsync(cancellation);
+                successors.ForEach(stack.Log.TellAdopted);
+                previewed = await preview.RunAsync(settings.Provision.Refresh, cancellation);
+            }
+
+            return await GuardAsync(stack, previewed, settings, cancellation);
         }
     }
 
@@ -87,14 +120,18 @@ public sealed class ProvisionStage(
     internal async Task<StackPlan> PlanAsync(QuorumSettings settings, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
         using var stack = await ClusterStack.OpenAsync(Access, settings, writes: false, progress, cancellation);
-        if (settings.Provision.Refresh) await stack.DecideAdoptionAsync(cancellation);
+        var looks = settings.Provision.Refresh;
+        var strays = looks ? await new Strays(stack, cancellation).DecideAsync() : [];
+        foreach (var stray in strays) stack.Log.Tell(stray.Name, "would be adopted", $"if {stray.Id} exists and is this cluster's");
 
         settings = await KeptAsync(stack, cancellation);
         await RequireFitAsync(stack, progress, cancellation);
         progress.Report(new(settings.Profile, stack.State.Exists ? "planning" : "there is no stack yet"));
         var plan = await PreviewOnlyAsync(stack, AmiLock.Pinned(settings), progress, cancellation);
-        await GuardAsync(stack, plan, settings, cancellation);
-        return plan;
+        var successors = looks ? await SuccessorsAsync(stack, plan, cancellation) : [];
+        plan = await GuardAsync(stack, plan.Adopting(successors), settings, cancellation);
+        stack.Log.TellPlan(plan, "would");
+        return looks ? plan with { Warnings = [.. plan.Warnings, .. await ForeignRulesAsync(stack, cancellation)] } : plan;
     }
 
     /// <summary>Reads the outputs of the existing infrastructure without changing anything, for a later stage that runs alone.</summary>
@@ -156,11 +193,27 @@ public sealed class ProvisionStage(
         return kept with { Provision = stack.Settings.Provision with { Allow = kept.Provision.Allow } };
     }
 
-    private async Task GuardAsync(ClusterStack stack, StackPlan plan, QuorumSettings settings, CancellationToken cancellation)
+    private async Task<List<GraphResource>> SuccessorsAsync(ClusterStack stack, StackPlan plan, CancellationToken cancellation)
     {
+        stack.Log.TellGone(plan.Gone);
+        return Volumes is null || !stack.State.Exists ? [] : await Volumes.SuccessorsAsync(plan, cancellation);
+    }
+
+    private async Task<IReadOnlyList<string>> ForeignRulesAsync(ClusterStack stack, CancellationToken cancellation) =>
+        Volumes is null ? [] : await ForeignRules.WarningsAsync(stack.Clients.Ec2, stack.State.Graph, cancellation);
+
+    /// <returns>The plan with a warning for each loss.</returns>
+    private async Task<StackPlan> GuardAsync(ClusterStack stack, StackPlan plan, QuorumSettings settings, CancellationToken cancellation)
+    {
+        // A loss is told at once, because a guard or a failure may end the run, and the next one may not see it any more.
+        var madeAgain = plan.Creates.Select(create => stack.Log.Gone.GetValueOrDefault(create.Urn)).OfType<GraphResource>();
+        var losses = await LostData.DescribeAsync([.. madeAgain], IsWholeWithout, cancellation);
+        foreach (var loss in losses) stack.Log.Tell("warning", loss);
+
         if (check is not null) await check(plan.Steps, cancellation);
         new ZoneExchange(settings.Infra, StackZone.In(stack.State.Graph)).RequireRoom();
         RequireAllowed(plan, settings);
+        return plan with { Warnings = losses };
     }
 
     /// <summary>Asks the guards that need nothing but the plan.</summary>

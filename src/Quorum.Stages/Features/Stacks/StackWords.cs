@@ -13,13 +13,16 @@ internal static class StackWords
     public static string Describe(StackPlan plan) => Describe(plan, operation => $"to {operation}");
 
     /// <param name="local">Null on AWS. The two have different facts in their artifacts, which programs read.</param>
-    public static StageOutcome Of(StackPlan plan, InfraOutputs outputs, string stack, EmbeddedAccount.Report? local)
+    /// <param name="adopted">The URNs that the run has adopted.</param>
+    public static StageOutcome Of(
+        StackPlan plan, InfraOutputs outputs, string stack, EmbeddedAccount.Report? local, IReadOnlyCollection<string> adopted)
     {
         var (summary, facts) = local is null
             ? ($"stack {stack}: {Describe(plan, Done)}",
                 [("slots", $"{outputs.Slots.Count}"), ("unchanged", $"{plan.Same}"), .. Counts(plan)])
             : OfEmbedded(plan, outputs, local);
-        return plan.IsEmpty
+        if (adopted.Count > 0) summary += $"; adopted {Words.List(adopted.Select(urn => urn.Split("::")[^1]))}";
+        return plan.IsEmpty && adopted.Count == 0
             ? StageOutcome.Unchanged(ProvisionStage.Name, summary, facts)
             : StageOutcome.Changed(ProvisionStage.Name, summary, facts);
     }

@@ -1,5 +1,6 @@
 using Quorum.Clients.Aws;
 using Quorum.Features.Provisioning;
+using Quorum.Features.Stacks.Engines;
 using Quorum.Foundation;
 using Quorum.Infra.Components;
 using Quorum.Provisioning;
@@ -33,8 +34,15 @@ internal sealed class Teardown(ClusterStack stack, IReadOnlyCollection<string> n
         var plan = DestroyPlan.Of(Graph, [.. named.Where(name => !IsDeletedAlready(name))]);
         if (plan.Kept.Count > 0) stack.Engine.RequirePartialDestroy();
         RequireRights(Settings, Graph, plan);
-        await stack.DecideAdoptionAsync(cancellation);
+        await new Strays(stack, cancellation).DecideAsync();
         return plan;
+    }
+
+    /// <summary>Returns the plan's deletions as steps, for the log.</summary>
+    public static StackPlan StepsOf(ResourceGraph stack, DestroyPlan plan)
+    {
+        var deleted = stack.Resources.IntersectBy(plan.Deleted, resource => resource.Urn);
+        return StackPlan.Between(stack with { Resources = [.. deleted] }, StackState.Missing.Graph);
     }
 
     public static void RequireRights(QuorumSettings settings, ResourceGraph stack, DestroyPlan plan)
@@ -100,7 +108,7 @@ internal sealed class Teardown(ClusterStack stack, IReadOnlyCollection<string> n
             .ToList();
         if (exposed.Count == 0) return false;
 
-        await stack.WriteAsync(() => stack.Engine.MendAsync(new(new Dictionary<string, string>(), exposed), cancellation), cancellation);
+        await stack.WriteAsync(() => stack.Engine.MendAsync(new() { Protected = exposed }, cancellation), cancellation);
         return true;
     }
 

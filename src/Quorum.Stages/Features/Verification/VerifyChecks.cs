@@ -124,6 +124,13 @@ public static class VerifyChecks
                         .Select(route => $"{route.SubnetId} goes out by {route.Target}, which is a {route.State}"),
                 ],
                 $"{routes.Count} subnets go out by {string.Join(", ", routes.Select(route => route.Target).Distinct())}"))),
+        new("firewall", Network,
+            "Close each rule as it says. Give an application the security group clients, or name its network in clientCidrs",
+            facts => facts.ForeignRules.Judge(rules => Of(
+                [.. rules.Dangers],
+                rules.Harmless == 0
+                    ? "the security groups let in only what the stack declares"
+                    : $"others have added {Words.Count(rules.Harmless, "rule")}, none for the internet or the transport port"))),
         new("bastion", Network,
             "ClusterAccess = ssm and Connect need it: its Auto Scaling group replaces an instance that ended; terminate one that hangs",
             facts => facts.Bastion.Judge(bastion => (bastion.PingStatus, bastion.Needed) switch

@@ -1,4 +1,5 @@
 using Quorum.Features.Alarms;
+using Quorum.Features.Stacks.Company;
 using Quorum.Smoke;
 
 namespace Quorum.Verification;
@@ -54,6 +55,8 @@ public sealed record VerifyFacts
     public Reading<IReadOnlyList<string>> Repositories { get; init; } = NotAsked;
 
     internal Reading<AlarmAudience> AlarmMails { get; init; } = NotAsked;
+
+    internal Reading<ForeignRules> ForeignRules { get; init; } = NotAsked;
 }
 
 /// <param name="NeedsCpu">CPU units of the slot's task; 0 while it has no revision.</param>

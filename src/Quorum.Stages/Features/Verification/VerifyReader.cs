@@ -8,6 +8,7 @@ using Quorum.Clients.Aws;
 using Quorum.Clients.Internet;
 using Quorum.Elasticsearch;
 using Quorum.Features.Alarms;
+using Quorum.Features.Stacks.Company;
 using Quorum.Foundation;
 using Quorum.Infra.Alarms;
 using Quorum.Provisioning;
@@ -66,6 +67,9 @@ internal sealed class VerifyReader(AwsClients aws, QuorumSettings settings, Infr
             AlarmMails = await TryAsync(() => AlarmMailsAsync(cancellation)),
         };
     }
+
+    public Task<Reading<ForeignRules>> ForeignRulesAsync(ResourceGraph stack, CancellationToken cancellation) =>
+        TryAsync<ForeignRules>(async () => await ForeignRules.ReadAsync(aws.Ec2, stack, cancellation));
 
     /// <summary>Reads only whose the credentials are.</summary>
     public static async Task<VerifyFacts> ReadCallerAsync(AwsClients aws, QuorumSettings settings, CancellationToken cancellation)

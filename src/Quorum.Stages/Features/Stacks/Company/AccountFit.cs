@@ -59,6 +59,6 @@ internal sealed class AccountFit(QuorumSettings settings, IAmazonEC2 ec2, Func<I
         if (config.KmsKey == "aws" && !hasVolumes) yield return ("the default key of EBS", () => keys.OfDefaultAsync(ec2));
 
         var isInUse = templates.Exists(template => template.Text("imageId") == config.AmiId);
-        if (config.AmiId.Length > 0 && !isInUse) yield return (config.AmiId, () => AmiFit.OfAsync(ec2, config, cancellation));
+        if (config.AmiId.Length > 0 && !isInUse) yield return (config.AmiId, () => AmiFit.OfAsync(ec2, keys, config, cancellation));
     }
 }

@@ -8,7 +8,7 @@ namespace Quorum.Features.Stacks.Company;
 /// <summary>Checks that the slots' launch templates can start the AMI of <c>amiId</c>.</summary>
 internal static class AmiFit
 {
-    public static async Task<List<Misfit>> OfAsync(IAmazonEC2 ec2, InfraConfig config, CancellationToken cancellation)
+    public static async Task<List<Misfit>> OfAsync(IAmazonEC2 ec2, KeyFit keys, InfraConfig config, CancellationToken cancellation)
     {
         var id = config.AmiId;
         var answer = await ec2.DescribeImagesAsync(new() { Filters = [new("image-id", [id])], IncludeDeprecated = true }, cancellation);
@@ -27,6 +27,9 @@ internal static class AmiFit
             misfits.Add(new(problem, "ask for a smaller AMI, or enlarge the volume by a transformation in infra/", "root-volume"));
         }
 
-        return misfits;
+        var encrypted = (image.BlockDeviceMappings ?? []).Where(device => device.Ebs is { Encrypted: true, SnapshotId: not null });
+        foreach (var device in encrypted) misfits.AddRange(await keys.OfSnapshotAsync(ec2, device.Ebs.SnapshotId));
+
+        return [.. misfits.Distinct()];
     }
 }

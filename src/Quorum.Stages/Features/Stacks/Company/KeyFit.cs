@@ -1,38 +1,44 @@
-using System.IO.Enumeration;
-using System.Text.Json.Nodes;
 using Amazon.EC2;
 using Amazon.KeyManagementService;
 using Amazon.Runtime;
+using Quorum.Foundation;
 using Quorum.Infra;
+using Quorum.Infra.Components;
+using Quorum.Infra.Rights;
 
 namespace Quorum.Features.Stacks.Company;
 
-/// <summary>
-/// Checks that Auto Scaling may use the key of the root volumes. Otherwise EC2 ends each new instance at its launch.
-/// It looks for a statement or a grant that admits the role, and does not decide as IAM would.
-/// </summary>
+/// <summary>Checks that the keys which others own admit those who use them.</summary>
 internal sealed class KeyFit(InfraConfig config, Func<IAmazonKeyManagementService> kms, CancellationToken cancellation)
 {
     private const string Name = "key-policy", OfAws = "alias/aws/ebs";
+    private const string NoLaunch = "Auto Scaling, so each new instance would end at its launch";
 
-    private string AskTheOwner => $"ask the key's owner to let {config.AutoScalingRole} use it, with kms:CreateGrant";
+    private string AskForAutoScaling => $"ask the key's owner to let {config.AutoScalingRole} use it, with kms:CreateGrant";
 
     /// <summary>A key that cannot be read is a misfit too, because a running cluster would lose each slot with its instance.</summary>
     public async Task<List<Misfit>> OfGivenAsync(string key)
     {
-        var role = config.AutoScalingRole;
-        try
+        var problems = await OrUnreadAsync(key, async () =>
         {
-            if (await PolicyAdmitsAsync(key, role) || await HasGrantAsync(key, role)) return [];
+            var policy = await PolicyOfAsync(key);
+            var ofAutoScaling = await OfAutoScalingAsync(key, policy);
+            if (policy is null) return [.. ofAutoScaling, $"the rest of {key} cannot be checked: KMS shows no policy to another account"];
 
-            return [new($"{key} does not admit Auto Scaling, so each new instance would end at its launch", AskTheOwner, Name)];
-        }
-        catch (Exception unread)
-            when (unread is AmazonServiceException or AmazonClientException or HttpRequestException or TaskCanceledException)
-        {
-            cancellation.ThrowIfCancellationRequested();
-            return [new($"{key} must admit Auto Scaling, and that cannot be checked: {unread.Message}", AskTheOwner, Name)];
-        }
+            var logs = KeyRights.Logs(config);
+            var logGroup = config.Arn("logs", $"log-group:{config.LogGroup}");
+            return
+            [
+                .. ofAutoScaling,
+                .. Lacking(policy, logs, logs.Principal!.Value.Value, logGroup, $"{key} does not admit CloudWatch Logs"),
+                .. Lacking(policy, KeyRights.Roles(config), config.IamArn("role", "deploy"), null, $"{key} does not admit the roles"),
+            ];
+        });
+        if (problems.Count == 0) return [];
+
+        var statementByLine = KeyRights.OfGivenKey(config, key).Replace("{\"Sid\"", $"{Environment.NewLine}    {{\"Sid\"");
+        problems.Add($"this policy has all that the cluster needs:{Environment.NewLine}  {statementByLine}");
+        return [new(string.Join($"{Environment.NewLine}  ", problems), "ask the key's owner for these statements", Name)];
     }
 
     /// <summary>Without <c>kmsKey</c>, no role of the cluster has a right on a key, so the key must admit all of them.</summary>
@@ -40,10 +46,60 @@ internal sealed class KeyFit(InfraConfig config, Func<IAmazonKeyManagementServic
     {
         var usual = (await ec2.GetEbsDefaultKmsKeyIdAsync(new(), cancellation)).KmsKeyId;
         if (await CustomerKeyAsync(usual) is not { } arn) return [];
-        if (await PolicyAdmitsAsync(arn, config.IamArn("role", "instance"))) return await OfGivenAsync(arn);
+
+        var policy = await PolicyOfAsync(arn);
+        var instance = config.IamArn("role", "instance");
+        if (policy is not null && KeyRights.AutoScaling(config).All(needed => policy.Lacks(needed, instance).Count == 0))
+            return (await OfAutoScalingAsync(arn, policy)).ConvertAll(problem => new Misfit(problem, AskForAutoScaling, Name));
 
         var problem = $"the account encrypts new volumes with {arn}, which the slots may not use";
-        return [new(problem, $"set kmsKey=own in InfraOptions; or set kmsKey={arn}, and {AskTheOwner}", Name)];
+        return [new(problem, $"set kmsKey=own in InfraOptions; or set kmsKey={arn}, and {AskForAutoScaling}", Name)];
+    }
+
+    /// <summary>Auto Scaling decrypts the snapshot of an encrypted AMI at each launch, with the AMI's own key.</summary>
+    public async Task<List<Misfit>> OfSnapshotAsync(IAmazonEC2 ec2, string snapshot)
+    {
+        var key = "KEY-OF-THE-AMI";
+        var problems = await OrUnreadAsync($"the key of {config.AmiId}", async () =>
+        {
+            var answer = await ec2.DescribeSnapshotsAsync(new() { SnapshotIds = [snapshot] }, cancellation);
+            if (await CustomerKeyAsync(answer.Snapshots[0].KmsKeyId) is not { } arn) return [];
+
+            key = arn;
+            return await OfAutoScalingAsync(arn, await PolicyOfAsync(arn));
+        });
+
+        var operations = KeyRights.AutoScaling(config).SelectMany(needed => needed.Actions).Select(action => action.Split(':')[1]);
+        var grant = $"have the AMI's key shared with {config.AccountId}, then: aws kms create-grant --key-id {key} "
+            + $"--grantee-principal {config.AutoScalingRole} --operations {string.Join(' ', operations)}";
+        return problems.ConvertAll(problem => new Misfit($"{config.AmiId} is encrypted, and {problem}", grant, "ami-key"));
+    }
+
+    private async Task<List<string>> OfAutoScalingAsync(string key, WrittenKeyPolicy? policy)
+    {
+        var role = config.AutoScalingRole;
+        var refusal = $"{key} does not admit {NoLaunch}";
+        List<string> problems = policy is null
+            ? [refusal]
+            : [.. KeyRights.AutoScaling(config).SelectMany(needed => Lacking(policy, needed, role, null, refusal))];
+        return problems.Count == 0 || await HasGrantAsync(key, role) ? [] : problems;
+    }
+
+    private static string[] Lacking(WrittenKeyPolicy policy, Statement needed, string caller, string? logGroup, string refusal) =>
+        policy.Lacks(needed, caller, logGroup) is [_, ..] actions ? [$"{refusal}: it lacks {Words.List(actions)} of {needed.Because}"] : [];
+
+    private async Task<List<string>> OrUnreadAsync(string key, Func<Task<List<string>>> check)
+    {
+        try
+        {
+            return await check();
+        }
+        catch (Exception unread)
+            when (unread is AmazonServiceException or AmazonClientException or HttpRequestException or TaskCanceledException)
+        {
+            cancellation.ThrowIfCancellationRequested();
+            return [$"{key} cannot be checked: {unread.Message}"];
+        }
     }
 
     /// <returns>The key's ARN, or null when AWS manages it.</returns>
@@ -58,14 +114,9 @@ internal sealed class KeyFit(InfraConfig config, Func<IAmazonKeyManagementServic
 
     private bool IsOfAnotherAccount(string key) => key.Split(':') is ["arn", _, _, _, var account, ..] && account != config.AccountId;
 
-    private async Task<bool> PolicyAdmitsAsync(string key, string role)
-    {
-        // KMS shows no policy to another account.
-        if (IsOfAnotherAccount(key)) return false;
-
-        var answer = await kms().GetKeyPolicyAsync(key, "default", cancellation);
-        return Items(JsonNode.Parse(answer.Policy)!["Statement"]).Any(statement => Admits(statement, role));
-    }
+    /// <returns>Null for the key of another account, because KMS shows no policy to this one.</returns>
+    private async Task<WrittenKeyPolicy?> PolicyOfAsync(string key) =>
+        IsOfAnotherAccount(key) ? null : new((await kms().GetKeyPolicyAsync(key, "default", cancellation)).Policy);
 
     private async Task<bool> HasGrantAsync(string key, string role)
     {
@@ -82,26 +133,4 @@ internal sealed class KeyFit(InfraConfig config, Func<IAmazonKeyManagementServic
 
         return false;
     }
-
-    private static bool Admits(JsonNode statement, string role)
-    {
-        var principals = statement["Principal"] is JsonObject kinds ? kinds["AWS"] : statement["Principal"];
-        var narrowedTo =
-            from test in statement["Condition"] as JsonObject ?? []
-            from condition in test.Value as JsonObject ?? []
-            where condition.Key.Equals("aws:PrincipalArn", StringComparison.OrdinalIgnoreCase)
-            select (Roles: condition.Value, IsNegated: test.Key.Contains("Not", StringComparison.Ordinal));
-
-        return $"{statement["Effect"]}" == "Allow"
-            && Covers(statement["Action"], "kms:CreateGrant")
-            && Covers(principals, role)
-            && narrowedTo.All(condition => Covers(condition.Roles, role) != condition.IsNegated);
-    }
-
-    private static bool Covers(JsonNode? patterns, string name) =>
-        Items(patterns).Any(pattern => FileSystemName.MatchesSimpleExpression($"{pattern}", name));
-
-    /// <summary>A policy may have a single value in the place of a list.</summary>
-    private static IEnumerable<JsonNode> Items(JsonNode? value) =>
-        (value is JsonArray list ? [.. list] : new[] { value }).OfType<JsonNode>();
 }

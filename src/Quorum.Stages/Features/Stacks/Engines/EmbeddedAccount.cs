@@ -74,7 +74,7 @@ internal sealed class EmbeddedAccount(QuorumSettings settings, HttpClient http) 
     private sealed record Refusal(string? Message);
 }
 
-/// <summary>The embedded AWS has answered no, so the call has changed nothing.</summary>
+/// <summary>A call to the embedded AWS has ended with an error.</summary>
 internal sealed class RefusedCallException(string? urn, string reason) : StackException(
     $"The embedded AWS refused {Cause(urn ?? "a call", reason)}", $"remove the cause, then {Advice.Again} goes on from there")
 {

@@ -44,7 +44,14 @@ internal sealed class EmbeddedEngine(QuorumSettings settings, bool writes, Embed
         var wanted = await WantedAsync();
         var before = await PresentAsync(refresh, cancellation);
         var saved = await AppliedGraph.ReadAsync(settings, cancellation);
-        return StackPlan.Between(before.Graph, wanted.Graph) with { ChangesState = saved?.Json != wanted.Saved.Json };
+        var remembered = (await ReadAsync(cancellation)).Graph;
+        var drift = GraphDiff.Between(remembered, before.Graph);
+        return StackPlan.Between(before.Graph, wanted.Graph) with
+        {
+            ChangesState = saved?.Json != wanted.Saved.Json,
+            Gone = drift.Removed,
+            Drifted = [.. drift.Changed.Select(change => change.Key.Urn)],
+        };
     }
 
     public Task ApplyAsync(bool refresh, CancellationToken cancellation) => _backend.LockedAsync(async () =>
@@ -55,7 +62,7 @@ internal sealed class EmbeddedEngine(QuorumSettings settings, bool writes, Embed
         var makings =
             from resource in ResourceOrder.Of(wanted.Graph)
             let old = known.GetValueOrDefault(resource.Urn)
-            where old is null || !JsonElement.DeepEquals(old.Inputs, resource.Inputs)
+            where old is null || old.Id != resource.Id || !JsonElement.DeepEquals(old.Inputs, resource.Inputs)
             select new PendingOperation(old is null && resource.Custom ? Creating : Updating, resource);
 
         await _backend.SaveAsync(before);
@@ -88,11 +95,12 @@ internal sealed class EmbeddedEngine(QuorumSettings settings, bool writes, Embed
 
     public Task MendAsync(StackMend mend, CancellationToken cancellation) => _backend.LockedAsync(async () =>
     {
-        var (graph, pending) = await _backend.ReadAsync();
-        var adopted = mend.Adopted.Select(each => pending.First(found => found.Resource.Urn == each.Key).Resource with { Id = each.Value });
-        var resources = graph.Resources.Concat(adopted).Where(resource => !mend.Forgotten.Contains(resource.Urn))
+        var (graph, _) = await _backend.ReadAsync();
+        var leaving = mend.Forgotten.Concat(mend.Adopted.Select(resource => resource.Urn));
+        var resources = graph.Resources.ExceptBy(leaving, resource => resource.Urn).Concat(mend.Adopted)
             .Select(resource => resource with { Protect = resource.Protect || mend.Protected.Contains(resource.Urn) });
-        await _backend.SaveAsync(new(graph with { Resources = [.. resources] }, []));
+        var pending = mend.Pending.Select(resource => new PendingOperation(Creating, resource));
+        await _backend.SaveAsync(new(graph with { Resources = [.. resources] }, [.. pending]));
     });
 
     public Task UnlockAsync()
@@ -182,8 +190,9 @@ internal sealed class EmbeddedEngine(QuorumSettings settings, bool writes, Embed
                 if (operation.Resource.Id is not null) await account.CallAsync(WithWhatOthersAdded(operation, before));
                 _backend.Note(operation, succeeded: true);
             }
-            catch (RefusedCallException)
+            catch (RefusedCallException refused)
             {
+                if (operation.Kind == Creating) refused.FailedCreates = [operation.Resource];
                 _backend.Note(operation, succeeded: false);
                 await _backend.SaveAsync(await _backend.ReadAsync());
                 throw;

@@ -38,11 +38,18 @@ internal interface IStackEngine : IDisposable
     void RequirePartialDestroy();
 }
 
-/// <summary>An edit of the state alone. It drops all pending operations.</summary>
-/// <param name="Adopted">The id for the URN of each pending create that becomes a resource.</param>
-/// <param name="Protected">The URNs that get their protection back.</param>
-internal sealed record StackMend(IReadOnlyDictionary<string, string> Adopted, IReadOnlyList<string> Protected)
+/// <summary>An edit of the state alone.</summary>
+internal sealed record StackMend
 {
+    /// <summary>The resources that the stack has afterwards, each with its id in the account.</summary>
+    public IReadOnlyList<GraphResource> Adopted { get; init; } = [];
+
+    /// <summary>The creates that are pending afterwards. All other pending operations are dropped.</summary>
+    public IReadOnlyList<GraphResource> Pending { get; init; } = [];
+
+    /// <summary>The URNs that get their protection back.</summary>
+    public IReadOnlyList<string> Protected { get; init; } = [];
+
     /// <summary>The URNs that leave the state, although the account keeps their resources.</summary>
     public IReadOnlyList<string> Forgotten { get; init; } = [];
 }
@@ -61,6 +68,30 @@ internal sealed record StackPlan(IReadOnlyList<PlannedStep> Steps, int Same, boo
     /// <summary>The keys of the tags that the resources to be updated have now.</summary>
     public IReadOnlyList<string> PresentTags { get; init; } = [];
 
+    /// <summary>The resources to be created, with the inputs that are known by now.</summary>
+    public IReadOnlyList<GraphResource> Creates { get; init; } = [];
+
+    /// <summary>The resources that the stack has and the account has lost. Only a preview with a refresh finds them.</summary>
+    public IReadOnlyList<GraphResource> Gone { get; init; } = [];
+
+    /// <summary>The URNs of the resources that the account has in another way than the stack remembers.</summary>
+    public IReadOnlyList<string> Drifted { get; init; } = [];
+
+    /// <summary>What a person should know about the account, although it stops no update.</summary>
+    public IReadOnlyList<string> Warnings { get; init; } = [];
+
+    /// <summary>Returns the plan as it is once these resources are adopted and not created.</summary>
+    public StackPlan Adopting(IReadOnlyList<GraphResource> resources)
+    {
+        var names = resources.Select(resource => resource.Name).ToHashSet();
+        return this with
+        {
+            Steps = [.. Steps.Select(step => names.Contains(step.Name) ? step with { Operation = OperationType.Import } : step)],
+            Changes = [.. Changes.Select(change => names.Contains(change.Name) ? change with { Change = "adopt" } : change)],
+            Creates = [.. Creates.Where(create => !names.Contains(create.Name))],
+        };
+    }
+
     public static StackPlan Between(ResourceGraph? before, ResourceGraph after)
     {
         var diff = GraphDiff.Between(before, after);
@@ -75,7 +106,12 @@ internal sealed record StackPlan(IReadOnlyList<PlannedStep> Steps, int Same, boo
         var same = after.Resources.Count(resource => resource.Custom) - diff.Added.Count - diff.Changed.Count;
         var blocked = StepsOf(diff.Removed.Where(resource => resource.Protect), OperationType.Delete);
         var tags = isReplaced[false].SelectMany(resource => StackTags.KeysIn(before!.ByUrn(resource.Urn)!.Inputs));
-        return new(steps, same, ChangesState: false, [.. blocked]) { Changes = diff.Changes, PresentTags = [.. tags.Distinct()] };
+        return new(steps, same, ChangesState: false, [.. blocked])
+        {
+            Changes = diff.Changes,
+            PresentTags = [.. tags.Distinct()],
+            Creates = diff.Added,
+        };
     }
 
     private static IEnumerable<PlannedStep> StepsOf(IEnumerable<GraphResource> resources, OperationType operation) =>

@@ -113,7 +113,9 @@ internal sealed class PulumiEngine(QuorumSettings settings, bool writes, IProgre
         }
         catch (CommandException failed)
         {
-            throw _session.Explain(verb, failed, events.Causes);
+            var failure = _session.Explain(verb, failed, events.Causes);
+            failure.FailedCreates = events.FailedCreates;
+            throw failure;
         }
     }
 }

@@ -12,7 +12,8 @@ internal sealed class PulumiEvents
 {
     private readonly ConcurrentQueue<PlannedStep> _steps = [];
     private readonly ConcurrentQueue<DiagnosticEvent> _errors = [];
-    private readonly ConcurrentQueue<string> _tags = [];
+    private readonly ConcurrentQueue<string> _tags = [], _drifted = [];
+    private readonly ConcurrentQueue<GraphResource> _creates = [], _failedCreates = [], _gone = [];
     private volatile bool _changesOutputs, _changesProtection;
     private volatile int _same;
 
@@ -22,8 +23,15 @@ internal sealed class PulumiEvents
     /// <summary>A preview that meets a protection fails, and still sends its steps.</summary>
     public bool MetOnlyProtection => Blocked.Any() && _errors.All(IsAboutProtection);
 
-    public StackPlan Plan =>
-        new([.. _steps], _same, _changesOutputs || _changesProtection, [.. Blocked]) { PresentTags = [.. _tags.Distinct()] };
+    public IReadOnlyList<GraphResource> FailedCreates => [.. _failedCreates];
+
+    public StackPlan Plan => new([.. _steps], _same, _changesOutputs || _changesProtection, [.. Blocked])
+    {
+        PresentTags = [.. _tags.Distinct()],
+        Creates = [.. _creates],
+        Gone = [.. _gone],
+        Drifted = [.. _drifted],
+    };
 
     private IEnumerable<PlannedStep> Blocked =>
         from error in _errors.Where(IsAboutProtection).DistinctBy(error => error.Urn)
@@ -41,6 +49,10 @@ internal sealed class PulumiEvents
             foreach (var key in StackTags.KeysIn(OutputsOf(present))) _tags.Enqueue(key);
         }
 
+        if (CreatedBy(told.ResourcePreEvent?.Metadata) is { } wanted) _creates.Enqueue(wanted);
+        if (CreatedBy(told.ResourceOperationFailedEvent?.Metadata) is { } failed) _failedCreates.Enqueue(failed);
+        if (told.ResourceOutputsEvent?.Metadata is { Op: OperationType.Refresh } refresh) AddRefresh(refresh);
+
         if (told.SummaryEvent?.ResourceChanges is { } counts) _same = counts.GetValueOrDefault(OperationType.Same);
         if (told.DiagnosticEvent is { Severity: "error" } error && error.Message.Trim() is not ("update failed" or "preview failed"))
             _errors.Enqueue(error);
@@ -51,6 +63,22 @@ internal sealed class PulumiEvents
         // The root resource ends twice, and only its last event has the new outputs.
         if (done.Type == PulumiExport.RootType) _changesOutputs = !JsonElement.DeepEquals(OutputsOf(old), OutputsOf(now));
     }
+
+    // A refresh rewrites some inputs although nothing has changed, so only the outputs tell drift.
+    private void AddRefresh(StepEventMetadata refresh)
+    {
+        if (refresh.Old is not { Custom: true } old) return;
+
+        if (refresh.New is null) _gone.Enqueue(ResourceOf(refresh, old) with { Id = old.Id });
+        else if (!JsonElement.DeepEquals(OutputsOf(old), OutputsOf(refresh.New))) _drifted.Enqueue(refresh.Urn);
+    }
+
+    private static GraphResource? CreatedBy(StepEventMetadata? step) =>
+        step is { Op: OperationType.Create, New: { Custom: true } state } ? ResourceOf(step, state) : null;
+
+    private static GraphResource ResourceOf(StepEventMetadata step, StepEventStateMetadata state) => new(
+        step.Type, step.Urn.Split("::")[^1], step.Urn, state.Parent, Custom: true,
+        JsonSerializer.SerializeToElement(state.Inputs), Id: null, Dependencies: [], state.Protect is true);
 
     private static JsonElement OutputsOf(StepEventStateMetadata state) => JsonSerializer.SerializeToElement(state.Outputs);
 

@@ -20,7 +20,8 @@ internal static class PulumiExport
 
         var pending = Items(export, Pending)
             .Select(operation => new PendingOperation(Text(operation, "type") ?? "", ResourceOf(At(operation, "resource"))));
-        return new(graph, [.. pending]) { Owner = StackOwner.Of(export) };
+        var found = resources.Select(resource => (Urn: Text(resource, "urn") ?? "", At(resource, "outputs")));
+        return new(graph, [.. pending]) { Owner = StackOwner.Of(export), Outputs = found.DistinctBy(each => each.Urn).ToDictionary() };
     }
 
     /// <summary>Pulumi's own <c>refresh --import-pending-creates</c> would drop the entries, and adopt nothing.</summary>
@@ -30,20 +31,37 @@ internal static class PulumiExport
         var deployment = document["deployment"]!.AsObject();
         var resources = (deployment[Resources] ??= new JsonArray()).AsArray();
 
-        var pending = (deployment[Pending]?.AsArray() ?? []).Select(operation => operation!["resource"]!.DeepClone().AsObject());
-        foreach (var resource in pending.DistinctBy(UrnOf).Where(resource => mend.Adopted.ContainsKey(UrnOf(resource))))
-        {
-            resource["id"] = mend.Adopted[UrnOf(resource)];
-            DropDeadReferences(resource, resources);
-            resources.Add(resource);
-        }
+        var pending = (deployment[Pending]?.AsArray() ?? []).Select(operation => operation!["resource"]).ToList();
         deployment.Remove(Pending);
+        if (mend.Pending.Count > 0) deployment[Pending] = new JsonArray([.. mend.Pending.Select(Creating)]);
+        foreach (var resource in mend.Adopted) Adopt(resource);
 
         resources.RemoveAll(resource => mend.Forgotten.Contains(UrnOf(resource)));
         foreach (var list in resources.SelectMany(DependenciesOf)) list.RemoveAll(urn => mend.Forgotten.Contains($"{urn}"));
 
         foreach (var resource in resources.Where(resource => mend.Protected.Contains(UrnOf(resource)))) resource!["protect"] = true;
         return document.ToJsonString();
+
+        JsonObject Creating(GraphResource resource) => new() { ["resource"] = EntryOf(resource), ["type"] = PendingOperation.Creating };
+
+        // A successor takes the place of the former resource, because each entry must stand before those that need it.
+        void Adopt(GraphResource resource)
+        {
+            var entry = resources.FirstOrDefault(each => UrnOf(each) == resource.Urn)?.AsObject();
+            if (entry is null) resources.Add(entry = EntryOf(resource));
+
+            entry["id"] = resource.Id;
+            entry.Remove("outputs");
+        }
+
+        JsonObject EntryOf(GraphResource resource)
+        {
+            var entry = pending.Find(each => UrnOf(each) == resource.Urn)?.DeepClone() ?? JsonSerializer.SerializeToNode(
+                new { resource.Urn, resource.Custom, resource.Type, resource.Inputs, resource.Parent, resource.Protect },
+                JsonSerializerOptions.Web)!;
+            DropDeadReferences(entry.AsObject(), resources);
+            return entry.AsObject();
+        }
     }
 
     /// <summary>An entry can be older than later updates, and the engine refuses a state that refers to what is gone.</summary>

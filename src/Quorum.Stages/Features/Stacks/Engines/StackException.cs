@@ -6,6 +6,9 @@ namespace Quorum.Features.Stacks.Engines;
 /// <summary>An engine broke a command off. A part of the work may be done.</summary>
 internal class StackException(string message, Remedy remedy, Exception? inner = null) : StageException(message, remedy, inner)
 {
+    /// <summary>The creates that have failed. AWS may have carried each one out all the same.</summary>
+    public IReadOnlyList<GraphResource> FailedCreates { get; set; } = [];
+
     /// <param name="what">What could not be done, as a sentence without its end.</param>
     /// <param name="more">Says where the rest can be read.</param>
     public static StackException Of(string what, IEnumerable<string> causes, string more, Exception? inner = null) => new(

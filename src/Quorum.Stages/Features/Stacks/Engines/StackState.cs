@@ -16,6 +16,18 @@ internal sealed record StackState(ResourceGraph Graph, IReadOnlyList<PendingOper
 
     /// <summary>Null when the stack has nothing of any cluster, and on the embedded AWS, which holds only one.</summary>
     public StackOwner? Owner { get; init; }
+
+    /// <summary>By URN, what the provider last read of each resource. Null where the graph's inputs are that already.</summary>
+    public IReadOnlyDictionary<string, JsonElement>? Outputs { get; init; }
+
+    public IEnumerable<GraphResource> PendingCreates =>
+        Pending.Where(operation => operation.Kind == PendingOperation.Creating).Select(operation => operation.Resource)
+            .Where(resource => resource.Custom)
+            .DistinctBy(resource => resource.Urn);
+
+    /// <summary>Returns a resource with the values that the last refresh has found, or null when the stack lacks it.</summary>
+    public GraphResource? AsFound(string urn) =>
+        Graph.ByUrn(urn) is { } known ? known with { Inputs = Outputs?[urn] ?? known.Inputs } : null;
 }
 
 internal sealed record PendingOperation(string Kind, GraphResource Resource)

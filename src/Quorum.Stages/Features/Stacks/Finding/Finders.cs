@@ -3,7 +3,7 @@ using Quorum.Provisioning;
 
 namespace Quorum.Features.Stacks.Finding;
 
-/// <summary>What the account may have of a resource whose create was under way when a run died.</summary>
+/// <summary>What the account may have of a resource whose create has no known end.</summary>
 /// <param name="Ids">As <c>pulumi import</c> takes them.</param>
 /// <param name="Doubt">Says why it must not be adopted.</param>
 internal sealed record Found(IReadOnlyList<string> Ids, string? Doubt = null)
@@ -19,12 +19,17 @@ internal delegate Task<Found> Finder(Lookup lookup, GraphResource resource);
 /// <summary>Says for each type of the graph how a resource is found again from its inputs.</summary>
 internal static class Finders
 {
-    public static IReadOnlyDictionary<string, Finder> ByType { get; } = new Dictionary<string, Finder>
+    /// <summary>Anybody can have taken a name. So what these find stays only if <see cref="Ownership"/> proves it.</summary>
+    public static IReadOnlyDictionary<string, Finder> ByName { get; } = new Dictionary<string, Finder>
     {
+        ["aws:lb/listener:Listener"] = (lookup, listener) => lookup.ListenerAsync(listener),
+        ["aws:lb/loadBalancer:LoadBalancer"] = (lookup, balancer) => lookup.BalancingAsync("LoadBalancer", balancer),
+        ["aws:lb/targetGroup:TargetGroup"] = (lookup, targets) => lookup.BalancingAsync("TargetGroup", targets),
+
         // The id follows from the inputs. If AWS has no such thing, the refresh after the adoption drops it again.
         [AwsTypes.Group] = Named("{name}"),
         ["aws:cloudwatch/dashboard:Dashboard"] = Named("{dashboardName}"),
-        ["aws:cloudwatch/logGroup:LogGroup"] = Named("{name}"),
+        [AwsTypes.LogGroup] = Named("{name}"),
         ["aws:cloudwatch/metricAlarm:MetricAlarm"] = Named("{name}"),
         ["aws:ec2/route:Route"] = Named("{routeTableId}_{destinationCidrBlock}"),
         [AwsTypes.EcsCluster] = Named("{name}"),
@@ -45,7 +50,10 @@ internal static class Finders
         ["aws:sns/topic:Topic"] = Named("arn:aws:sns:{REGION}:{ACCOUNT}:{name}"),
         ["aws:ssm/document:Document"] = Named("{name}"),
         ["aws:ssm/parameter:Parameter"] = Named("{name}"),
+    };
 
+    public static IReadOnlyDictionary<string, Finder> ByType { get; } = new Dictionary<string, Finder>(ByName)
+    {
         // These get their tags in the call that creates them.
         [AwsTypes.Volume] = Tagged("DescribeVolumes", "volumeId"),
         [AddressQuota.Type] = Tagged("DescribeAddresses", "allocationId"),
@@ -53,7 +61,7 @@ internal static class Finders
         ["aws:ec2/launchTemplate:LaunchTemplate"] = Tagged("DescribeLaunchTemplates", "launchTemplateId"),
         ["aws:ec2/natGateway:NatGateway"] = Tagged("DescribeNatGateways", "natGatewayId"),
         ["aws:ec2/routeTable:RouteTable"] = Tagged("DescribeRouteTables", "routeTableId"),
-        ["aws:ec2/securityGroup:SecurityGroup"] = Tagged("DescribeSecurityGroups", "groupId"),
+        [AwsTypes.SecurityGroup] = Tagged("DescribeSecurityGroups", "groupId"),
         ["aws:ec2/subnet:Subnet"] = Tagged("DescribeSubnets", "subnetId"),
         ["aws:ec2/vpc:Vpc"] = Tagged("DescribeVpcs", "vpcId"),
         ["aws:ec2/vpcEndpoint:VpcEndpoint"] = Tagged("DescribeVpcEndpoints", "vpcEndpointId"),
@@ -62,12 +70,9 @@ internal static class Finders
         // These get their tags later, or cannot be listed by them.
         ["aws:ec2/routeTableAssociation:RouteTableAssociation"] = (lookup, association) => lookup.AssociationAsync(association),
         [AwsTypes.Key] = (lookup, key) => lookup.KeyAsync(key),
-        ["aws:lb/listener:Listener"] = (lookup, listener) => lookup.ListenerAsync(listener),
-        ["aws:lb/loadBalancer:LoadBalancer"] = (lookup, balancer) => lookup.BalancingAsync("LoadBalancer", balancer),
-        ["aws:lb/targetGroup:TargetGroup"] = (lookup, targets) => lookup.BalancingAsync("TargetGroup", targets),
         ["aws:route53/zone:Zone"] = (lookup, zone) => lookup.ZoneAsync(zone),
         ["aws:vpc/securityGroupEgressRule:SecurityGroupEgressRule"] = (lookup, rule) => lookup.RuleAsync(rule, isEgress: true),
-        ["aws:vpc/securityGroupIngressRule:SecurityGroupIngressRule"] = (lookup, rule) => lookup.RuleAsync(rule, isEgress: false),
+        [AwsTypes.IngressRule] = (lookup, rule) => lookup.RuleAsync(rule, isEgress: false),
 
         // SNS lists no id before the confirmation. A second subscription of an address is the same as the first.
         ["aws:sns/topicSubscription:TopicSubscription"] = (_, _) => Task.FromResult(new Found([])),

@@ -47,9 +47,16 @@ internal sealed class Lookup(
         var (name, cluster) = (resource.Text("tags", "Name"), resource.Text("tags", TaggedInstances.ClusterTag));
         if (name is null || cluster is null) return Found.Unknown;
 
-        var items = await Ec2Async(call, ("tag:Name", name), ($"tag:{TaggedInstances.ClusterTag}", cluster));
+        // A volume that its slot has given up keeps its name.
+        List<(string, string)> filters = [("tag:Name", name), ($"tag:{TaggedInstances.ClusterTag}", cluster)];
+        if (resource.Tag(TaggedInstances.SlotTag) is { } slot) filters.Add(($"tag:{TaggedInstances.SlotTag}", slot));
+
+        var items = await Ec2Async(call, [.. filters]);
         string[] place = ["vpcId", "subnetId", "availabilityZone"];
         items.RemoveAll(item => HasEnded(item) || place.Any(field => Differs(item, field)));
+
+        // No update makes a volume from an EBS snapshot. SlotVolumes decides about it.
+        items.RemoveAll(item => Text(item, "snapshotId") is [_, ..]);
 
         // The provider removes a new security group's rule for all traffic in a second call, which no later update makes.
         var outgoing = items.SelectMany(item => Find(item, "ipPermissionsEgress")?.Elements() ?? []);
@@ -97,7 +104,7 @@ internal sealed class Lookup(
         return IdsOf(all.Where(each => Text(each, "Port") == $"{listener.Number("port")}"), "ListenerArn");
     }
 
-    /// <summary>A VPC has at most one private zone of a name.</summary>
+    /// <summary>A VPC has at most one private zone of a name. Its tags come late, so its comment tells whose it is.</summary>
     public async Task<Found> ZoneAsync(GraphResource zone)
     {
         if (zone.Input("vpcs") is not { ValueKind: JsonValueKind.Array } vpcs || vpcs.GetArrayLength() == 0) return Found.Unknown;
@@ -112,7 +119,12 @@ internal sealed class Lookup(
             all.AddRange(zones.Elements());
             page = Text(zones.Parent, "NextToken") is { } token ? $"&nexttoken={Uri.EscapeDataString(token)}" : null;
         }
-        return IdsOf(all.Where(each => Text(each, "Name")?.TrimEnd('.') == zone.Text("name")), "HostedZoneId");
+
+        if (Text(all.Find(each => Text(each, "Name")?.TrimEnd('.') == zone.Text("name")), "HostedZoneId") is not { } id) return new([]);
+
+        using var described = await http.GetAsync($"2013-04-01/hostedzone/{id}", cancellation);
+        var comment = Text(Find(await ReadAsync(described, "Route 53", "HostedZone", cancellation), "Config"), "Comment");
+        return new(comment == zone.Text("comment") ? [id] : []);
     }
 
     /// <summary>The description of a cluster's key has the cluster's name. That of a team's own key proves nothing.</summary>

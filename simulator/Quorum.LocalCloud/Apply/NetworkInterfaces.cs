@@ -1,0 +1,55 @@
+using Quorum.LocalCloud.Protocol;
+
+namespace Quorum.LocalCloud.Apply;
+
+/// <summary>The network interfaces of instances and NAT gateways, and those that are resources themselves, as an application's.</summary>
+internal static class NetworkInterfaces
+{
+    public const string Type = "aws:ec2/networkInterface:NetworkInterface";
+
+    public static object Describe(AwsRequest call, Graph graph)
+    {
+        var all = In(graph);
+        foreach (var filter in call.Items("Filter"))
+        {
+            var values = AwsRequest.Items(filter!["Value"]).Select(value => $"{value}").ToList();
+            all = $"{filter["Name"]}" switch
+            {
+                "vpc-id" => all.Where(each => values.Contains(graph.ById(ResourceTypes.Subnet, each.Subnet)?.Text("vpcId") ?? "")),
+                "group-id" => all.Where(each => each.Groups.Intersect(values).Any()),
+                var other => throw AwsException.NotModelled($"The filter '{other}'", "InvalidParameterValue"),
+            };
+        }
+
+        var described = all.Select(each => new
+        {
+            networkInterfaceId = each.Id,
+            subnetId = each.Subnet,
+            description = each.Description,
+            privateIpAddress = each.Address,
+            groupSet = each.Groups.Select(groupId => new { groupId }),
+        });
+        return new { networkInterfaceSet = described };
+    }
+
+    /// <summary>Returns the id of an application's interface that is in this subnet or security group, or null.</summary>
+    public static string? UserOf(GraphResource resource, Graph graph) =>
+        OfApplications(graph).FirstOrDefault(each => each.Subnet == resource.Id || each.Groups.Contains(resource.Id))?.Id;
+
+    private static IEnumerable<Entry> In(Graph graph)
+    {
+        var ofInstances = graph.OfType(ResourceTypes.Group).Select(group =>
+            new Entry($"eni-{group.Name}", Texts(group, "vpcZoneIdentifiers")[0], Texts(graph.TemplateOf(group), "vpcSecurityGroupIds")));
+        var ofGateways = graph.OfType("aws:ec2/natGateway:NatGateway").Select(gateway =>
+            new Entry($"eni-{gateway.Name}", gateway.Text("subnetId"), [], $"Interface for NAT Gateway {gateway.Id}"));
+        return [.. ofInstances.Where(each => each.Groups.Length > 0), .. ofGateways, .. OfApplications(graph)];
+    }
+
+    private static IEnumerable<Entry> OfApplications(Graph graph) => graph.OfType(Type).Select(each =>
+        new Entry(each.Id!, each.Text("subnetId"), Texts(each, "securityGroups"), each.Text("description"), each.Text("privateIp")));
+
+    private static string[] Texts(GraphResource? resource, string input) =>
+        [.. AwsRequest.Items(resource?.Inputs[input]).Select(item => $"{item}")];
+
+    private sealed record Entry(string Id, string? Subnet, string[] Groups, string? Description = null, string? Address = null);
+}

@@ -1,0 +1,119 @@
+using Infra.Tests.Policies;
+using Quorum.Features.Stacks.Engines;
+using Quorum.Infra;
+using Quorum.LocalCloud.Iam;
+using Quorum.Provisioning;
+
+namespace Infra.Tests.Provider;
+
+/// <summary>Records the real provider's calls, and has our model of IAM judge them as the deploy role's.</summary>
+[Trait(Tier.Name, Tier.Scheduled)]
+[Trait("Weight", "150")]
+public sealed class ProviderRightsTests
+{
+    private static readonly InfraConfig Everything = Configs.Full with { SlotsPerZone = 1, DedicatedMasters = false, Kibana = true };
+
+    /// <summary>With an endpoint service, every change of the load balancer would need an administrator.</summary>
+    private static readonly InfraConfig Start = Everything with { EndpointPrincipals = [], ClientCidrs = [], BastionSshCidr = "" };
+
+    /// <summary>For the texts that have a default and no example.</summary>
+    private static readonly Dictionary<string, string> OtherValues =
+        new() { ["bastionInstanceType"] = "t3.small", ["instanceType"] = "m6i.xlarge", ["natGateways"] = "one" };
+
+    private readonly List<string> _refused = [];
+    private readonly SortedSet<string> _judged = [];
+    private List<string> _policies = [];
+
+    [Fact]
+    public async Task Calls_OfARefreshAndOfEachChangeThatNeedsNoAdministrator_AreAllowedToTheDeployRole()
+    {
+        using var account = await MotoAccount.StartAsync(Everything);
+        await account.ApplyAsync(Everything);
+
+        // The applied policies have the ids that moto chose.
+        _policies = [.. RolePolicies.Of["deploy"].Append("policy-deploy-kibana").Select(name => $"{account.Applied(name)["policy"]}")];
+        Assert.Contains(account.TakeRights(), right => right.Action == "iam:CreateRole" && !Allows(right));
+
+        await account.PlanAsync(Everything);
+        Judge(account, "a refresh");
+        await account.ApplyAsync(Start, refresh: false);
+        account.TakeRights();
+
+        await ChangeAsync(account, "a growth", Start with { SlotsPerZone = 2 });
+        await ChangeAsync(account, "a shrinking", Start);
+
+        // A switch is set back. Other changes stay, because a volume only grows.
+        var config = Start;
+        foreach (var key in InfraConfigKeys.All.Where(key => key.Name != "slotsPerZone"))
+        {
+            if (await ChangedByTheDeployRoleAsync(config, key) is not { } changed) continue;
+
+            await ChangeAsync(account, key.Name, changed);
+            if (bool.TryParse(key.Get(config), out _)) await ChangeAsync(account, $"{key.Name}, back", config);
+            else config = changed;
+        }
+
+        Assert.True(_refused is [], string.Join('\n', _refused));
+        Assert.Superset(new HashSet<string> { "ec2:CreateVolume", "ec2:DeleteVolume", "ec2:ModifyVolume", "ecs:UpdateCluster" }, _judged);
+    }
+
+    [Fact]
+    public async Task Volume_RestoredFromAnEbsSnapshotAndAdopted_IsNotReplaced()
+    {
+        using var account = await MotoAccount.StartAsync(Configs.Small);
+        await account.ApplyAsync(Configs.Small);
+        var former = account.Applied("es-a1-data");
+        var snapshot = await account.CallAsync("ec2", "create_snapshot", new { VolumeId = former["id"] });
+        var tags = former["tags"]!.AsObject().Select(tag => new { tag.Key, tag.Value });
+        var restored = await account.CallAsync("ec2", "create_volume", new
+        {
+            SnapshotId = snapshot["SnapshotId"],
+            AvailabilityZone = former["availability_zone"],
+            VolumeType = "gp2",
+            TagSpecifications = new[] { new { ResourceType = "volume", Tags = tags } },
+        });
+
+        await account.AdoptAsync("aws_ebs_volume.es-a1-data", $"{restored["VolumeId"]}");
+
+        Assert.Equal(["update es-a1-data"], (await account.PlanAsync(Configs.Small)).Select(step => $"{step.Action} {step.Name}"));
+    }
+
+    /// <returns>Null when the option changes nothing that moto has, or when the guards would ask for a person.</returns>
+    private static async Task<InfraConfig?> ChangedByTheDeployRoleAsync(InfraConfig config, InfraConfigKey key)
+    {
+        var changed = key.Get(config) switch
+        {
+            "true" => key.Set(config, "false"),
+            "false" => key.Set(config, "true"),
+            _ when key.Option.Example is not null => config.WithExample(key),
+            var text when int.TryParse(text, out var number) => key.Set(config, $"{2 * number}"),
+            var text => key.Set(config, OtherValues.GetValueOrDefault(key.Name, text)),
+        };
+        if (changed is null || changed.Validate().Any()) return null;
+
+        var before = await config.GraphAsync();
+        var after = ResourceGraph.Parse(await GraphExport.ExportAsync(changed, "dev"));
+        var steps = StackPlan.Between(before, after).Steps;
+        var isForAPerson = DriftGuard.ByHand(steps).Count > 0 || DriftGuard.Check(steps, allowed: []).Count > 0;
+        return isForAPerson || !steps.Any(step => TofuFile.Takes(after.ByUrn(step.Urn) ?? before.ByUrn(step.Urn)!)) ? null : changed;
+    }
+
+    private async Task ChangeAsync(MotoAccount account, string change, InfraConfig config)
+    {
+        await account.ApplyAsync(config, refresh: false);
+        Judge(account, change);
+    }
+
+    private void Judge(MotoAccount account, string change)
+    {
+        var rights = account.TakeRights();
+        Assert.NotEmpty(rights);
+
+        _judged.UnionWith(rights.Select(right => right.Action));
+        _refused.AddRange(rights.Where(right => !Allows(right)).Select(right => $"{change}: {right.Action} on {right.Resource}"));
+        TestContext.Current.TestOutputHelper!.WriteLine($"{change}: {rights.Count} rights");
+    }
+
+    private bool Allows(NeededRight right) =>
+        PolicyEvaluator.Evaluate(_policies, right.Action, right.Resource, right.Context) == Ruling.Allowed;
+}
