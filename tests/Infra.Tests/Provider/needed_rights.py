@@ -9,6 +9,8 @@ EC2_KINDS = {
     "sg": "security-group", "sgr": "security-group-rule", "subnet": "subnet", "vol": "volume", "vpc": "vpc", "vpce": "vpc-endpoint",
 }
 
+EC2_ID = rf"({'|'.join(EC2_KINDS)})-[0-9a-f]{{8,}}"
+
 # For each service: a parameter that names a resource, and the end of that resource's ARN.
 NAMES = {
     "autoscaling": {
@@ -80,7 +82,7 @@ def of_ec2(call, action, values):
     requested = {f"aws:RequestTag/{fields[key]}": fields.get(key.replace("Key", "Value"), "") for key in keys}
     used = [
         (EC2_KINDS[found[1]], value) for name, value in values
-        if (found := re.fullmatch(r"([a-z]+)-[0-9a-f]{8,}", value)) and not name.startswith(("IpPermissions", "LaunchTemplateData"))
+        if (found := re.fullmatch(EC2_ID, value)) and not name.startswith(("IpPermissions", "LaunchTemplateData"))
     ]
     made = [value for name, value in values if re.fullmatch(r"TagSpecification\.\d+\.ResourceType", name)]
 
