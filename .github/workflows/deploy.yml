@@ -71,6 +71,15 @@ jobs:
       skip-rules: ${{ inputs.skip-rules }}
       clients-restarted: ${{ inputs.clients-restarted == true }}
 
+  # A run that waits for reviewers keeps all later ones out of production. This cancels it.
+  make-way:
+    needs: staging
+    if: (vars.PRODUCTION_BY_HAND != 'true' || github.event_name == 'workflow_dispatch') && inputs.only != 'staging'
+    uses: ./.github/workflows/make-way.yml
+    permissions:
+      actions: write # to cancel the runs that wait
+      contents: read # to check the script out
+
   production:
     needs: staging
     if: vars.PRODUCTION_BY_HAND != 'true' || github.event_name == 'workflow_dispatch'

@@ -31,10 +31,10 @@ internal sealed class Invocation(
     }
 
     /// <summary>
-    /// The commit that the cluster has, where the reader's checkout may have another. Advice to deploy then switches
+    /// What the cluster has, where the reader's checkout may have something else. Advice to deploy then switches
     /// to it first, so that it mends the cluster and brings nothing new.
     /// </summary>
-    public string? DeployedCommit { get; set; }
+    public DeployedCheckout? Deployed { get; set; }
 
     /// <summary>Reads an environment variable of the run.</summary>
     public Func<string, string?> Variable { get; set; } = Environment.GetEnvironmentVariable;
@@ -49,8 +49,8 @@ internal sealed class Invocation(
         var target = $"{advice.Target} {advice.Argument}".TrimEnd();
         var command = CommandLine([target, .. Carried(advice), .. advice.Words().Select(Quoted)]);
 
-        var switches = DeployedCommit is not null && advice is { Deploys: true, OfThisCheckout: false };
-        return switches && !IsOfAnotherCluster(advice) ? $"git switch --detach {DeployedCommit} && {command}" : command;
+        var mends = advice is { Deploys: true, OfThisCheckout: false } && !IsOfAnotherCluster(advice);
+        return mends && Deployed is not null ? Deployed.Write(advice, command) : command;
     }
 
     /// <summary>Returns the words of this run that the advice needs and lacks, quoted for a shell.</summary>

@@ -46,7 +46,7 @@ internal sealed partial record KilledRunner(IReadOnlyList<string> KilledAt, bool
 
         // The next run on a machine sees that the holder's process has ended. Here all runs are one process.
         using var context = new StageContext(lab.Settings, lab.Clock);
-        await new SsmLock(context.Aws.Ssm, $"{context.Settings.ParameterPath}/roll/lock").BreakAsync(lab.Cancellation);
+        await new SsmLock(context.Records).BreakAsync(lab.Cancellation);
         return null;
 
         void Read(string printed)

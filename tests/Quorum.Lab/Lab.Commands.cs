@@ -129,10 +129,13 @@ internal sealed partial class Lab
 
     private async Task<bool> RunAsync(BuildInput input, TextWriter screen, RunWatch watch)
     {
-        var targets = input.Targets.SelectMany(target => Plans.GetValueOrDefault(target, target).Split(' ')).Distinct();
+        var targets = input.Targets.SelectMany(target => Plans.GetValueOrDefault(target, target).Split(' '))
+            .Except(input.Items(BuildShape.Skip));
         if (watch.Role is not null || SettingsOf(input).Cloud == CloudKind.Aws) targets = targets.Except(["LocalUp"]);
         var plan = new TargetCommands(input).Of(targets);
         if (CommandRunner.Problems(plan).ToList() is [_, ..] problems) throw new InputException(problems);
+
+        foreach (var warning in SettingsOf(input).Consent.InFiles) screen.Write($"Warning: {warning}\n");
 
         var console = Terminal.Create(screen, redirected: true, _ => null);
         var display = new ConsoleDisplay(console, console) { ShowsEverything = true };

@@ -229,8 +229,8 @@ public sealed partial class Rest
         return Each(indices, index => model.DeleteIndex(call.Node, index.Name));
     }
 
-    private static UpdateOutcome Each(IEnumerable<IndexState> indices, Func<IndexState, UpdateOutcome> change) =>
-        indices.ToArray().Select(change).FirstOrDefault(outcome => outcome != UpdateOutcome.Done, UpdateOutcome.Done);
+    private UpdateOutcome Each(IEnumerable<IndexState> indices, Func<IndexState, UpdateOutcome> change) => model.SavingOnce(
+        () => indices.ToArray().Select(change).FirstOrDefault(outcome => outcome != UpdateOutcome.Done, UpdateOutcome.Done));
 
     private SortedDictionary<string, string> AllSettings(IndexState index)
     {

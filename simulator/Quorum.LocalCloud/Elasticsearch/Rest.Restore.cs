@@ -107,7 +107,7 @@ public sealed partial class Rest
             }
             var outcome = model.RestoreState(master, asked);
             var isDone = outcome == UpdateOutcome.Done
-                && restored.TrueForAll(index => Create(master, index, snapshot.Name, kept.StartedMillis));
+                && model.SavingOnce(() => restored.TrueForAll(index => Create(master, index, snapshot.Name, kept.StartedMillis)));
             return isDone ? outcome : UpdateOutcome.NoMaster;
         });
         if (!call.Flag("wait_for_completion")) return RestReply.Of(new { accepted = true });

@@ -159,6 +159,8 @@ public sealed partial class ClusterModel
     /// <summary>Above the high watermark, even without the copies that are leaving.</summary>
     private static bool IsOverfull(ClusterState state, ElasticsearchNode node)
     {
+        if (node.Volume.IsUnseen) return false;
+
         var used = node.Volume.UsedBytes;
         foreach (var copy in node.Leaving) used -= copy.Stored!.Bytes;
         return state.Allocation.DiskThreshold && used > Watermark.High.MostBytes(state, node.Volume);

@@ -8,7 +8,12 @@ public sealed partial class ClusterModel
         volume.TotalBytes = totalBytes;
         volume.OtherBytes = otherBytes;
         var interval = Options.DiskInfoInterval.Ticks;
-        _queue.After(new TimeSpan(interval - Now.Ticks % interval), LookAtDisks);
+        volume.IsUnseen = true;
+        _queue.After(new TimeSpan(interval - Now.Ticks % interval), () =>
+        {
+            volume.IsUnseen = false;
+            LookAtDisks();
+        });
     }
 
     private void LookAtDisks()

@@ -6,8 +6,27 @@ public sealed partial class ClusterModel
 {
     private static readonly TimeSpan SaveWithin = TimeSpan.FromSeconds(1);
 
+    private HashSet<ClusterState>? _savedAtTheEnd;
+
     /// <summary>What nodes keep of the cluster state on disk has changed, and must be saved now. The master may be gone.</summary>
     public event Action<ClusterState>? MetadataChanged;
+
+    /// <summary>Makes the changes of one request, and saves once. To save after each of many indices would grow with their square.</summary>
+    public T SavingOnce<T>(Func<T> changes)
+    {
+        if (_savedAtTheEnd is not null) return changes();
+
+        var changed = _savedAtTheEnd = [];
+        try
+        {
+            return changes();
+        }
+        finally
+        {
+            _savedAtTheEnd = null;
+            foreach (var state in changed) Save(state);
+        }
+    }
 
     /// <param name="recovered">The shard whose in-sync copies have changed: no write to it is acknowledged before they are saved.</param>
     private void CommitAndSaveSoon(ClusterState state, ShardGroup? recovered = null)
@@ -20,6 +39,9 @@ public sealed partial class ClusterModel
 
     private void Save(ClusterState state)
     {
+        _savedAtTheEnd?.Add(state);
+        if (_savedAtTheEnd is not null) return;
+
         state.SaveTimer?.Dispose();
         state.SaveTimer = null;
         // A newer state from a volume may have taken its place.

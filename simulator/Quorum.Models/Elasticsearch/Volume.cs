@@ -42,6 +42,9 @@ public sealed class Volume(string id)
     /// <summary>Bytes used by something other than shards.</summary>
     public long OtherBytes { get; set; }
 
+    /// <summary>The disk has changed since the master's last look. No copy leaves it before that look has blocked its indices.</summary>
+    internal bool IsUnseen { get; set; }
+
     /// <summary>The sum over all copies, which they keep up to date.</summary>
     internal long ShardBytes { get; set; }
 

@@ -27,6 +27,7 @@ internal sealed class TargetCommands(BuildInput input)
     public BuildImageCommand BuildImage => new(Confirm: Text(nameof(IDestroy.Confirm)))
     {
         LeadsToTheCluster = input.Targets.Count == 0 || input.Targets.Except(OfTheImage).Any(),
+        SkipsTheStack = input.Items(BuildShape.Skip).Contains(nameof(IProvisionInfra.ProvisionInfra)),
     };
 
     public PinBaseImageCommand PinBaseImage => new();

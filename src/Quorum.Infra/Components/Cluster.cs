@@ -69,6 +69,7 @@ public sealed class Cluster : ComponentResource
             ["keptVolumes"] = Output.All(allSlots.Except(slots).Select(Describe)),
             ["unsettled"] = config.Kept is not { Seeds: [], Targets: [] },
             ["mastersInParameters"] = true,
+            [QuorumRelease.Output] = QuorumRelease.Own,
         };
 
         if (config.AlarmEmails.Count > 0) Outputs["alarmEmails"] = string.Join(',', config.AlarmEmails);

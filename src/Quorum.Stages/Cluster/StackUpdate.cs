@@ -15,6 +15,9 @@ namespace Quorum.Cluster;
 /// <summary>Applies <c>infra/</c> behind its guards. The caller holds the cluster's lock.</summary>
 internal sealed class StackUpdate(StageContext context, IProgress<StageProgress> progress)
 {
+    /// <summary>The update brings this checkout's settings, and is not a step that follows from an earlier one.</summary>
+    public bool IsOfADeployment { get; init; }
+
     public async Task<ProvisionResult> RunAsync(SlotGuard guard, StackKeeping keep, CancellationToken cancellation)
     {
         var settings = await context.StackSettingsAsync(cancellation);
@@ -108,6 +111,7 @@ internal sealed class StackUpdate(StageContext context, IProgress<StageProgress>
     {
         // The engine uses no client of ours. It may still meet a lock, so nothing lasts yet.
         await context.Aws.Changes.AnnounceAsync(Change.Prepares);
+        if (IsOfADeployment) await context.Deployed.NoteStackAsync(isDone: false, cancellation);
         await RetagAsync(plan, cancellation);
 
         var service = new KibanaService(context.Aws.Ecs, context.Settings.EcsClusterName, context.Clock);

@@ -2,7 +2,9 @@ using Quorum.Aws;
 using Quorum.Clients.Access;
 using Quorum.Clients.Aws;
 using Quorum.Clients.Local;
+using Quorum.Clients.Records;
 using Quorum.Cluster;
+using Quorum.Cluster.History;
 using Quorum.Cluster.Losses;
 using Quorum.Features.Stacks;
 using Quorum.Features.Stacks.Company;
@@ -54,6 +56,13 @@ public sealed class StageContext(QuorumSettings settings, IClock clock) : IDispo
     internal ArtifactStore Artifacts => new(Settings.ArtifactsFolder, Redaction.Shared);
 
     internal SsmRollStore Store => new(Aws.Ssm, Settings.ParameterPath) { Lock = RollPolicies.For(Settings).Lock };
+
+    internal RecordStore Records => new(Aws.Ssm, Settings.ParameterPath);
+
+    internal DeployedStore Deployed => new(Records, Settings);
+
+    /// <summary>The removals that this run has listed before it began. A consent covers no others.</summary>
+    internal HashSet<string> ListedRemovals { get; } = [];
 
     internal WorkStore UnderWay => new(Aws.Ssm, Settings.ParameterPath);
 
@@ -115,11 +124,25 @@ public sealed class StageContext(QuorumSettings settings, IClock clock) : IDispo
             Fit = Fit,
             Replaced = new(() => Aws.Ec2, Settings),
             Volumes = new(() => Aws.Ec2, Settings, new OtherCopies(this).AreWholeAsync),
+            RecordedRelease = async cancellation => (await Deployed.ReadAsync(cancellation)).Stack?.Release,
             IsWholeWithout = new OtherCopies(this).AreWholeAsync,
         };
 
     /// <summary>Null for a local profile, which has its account to itself.</summary>
     private AccountFit? Fit => Settings.Cloud == CloudKind.Aws ? new(Settings, Aws.Ec2, Aws.Kms) : null;
+
+    /// <summary>Reads what is deployed for a command that only looks. It goes on without the record when that cannot be read.</summary>
+    internal async Task<Deployed> LookAtDeployedAsync(CancellationToken cancellation)
+    {
+        try
+        {
+            return await IsLocalCloudDownAsync(cancellation) ? new() : await Deployed.ReadAsync(cancellation);
+        }
+        catch (StageException)
+        {
+            return new();
+        }
+    }
 
     internal StackClients StackClients() => Features.Stacks.StackClients.Of(Aws) with { HoldsClusterLock = Aws.Permit is not null };
 

@@ -13,6 +13,7 @@ namespace Quorum.Pipeline;
 public sealed class UpgradeCheck(StageContext context)
 {
     private IReadOnlyList<string>? _running;
+    private bool _areOfKeptVolumes;
 
     private string Wanted => context.Settings.ElasticsearchVersion;
 
@@ -27,6 +28,8 @@ public sealed class UpgradeCheck(StageContext context)
     {
         var running = await RunningAsync(cancellation);
         var allowed = context.Settings.KnownVersions.Require(running, Wanted, context.Settings.AllowVersions);
+        RequireASnapshotToBePossible(running);
+
         var byName = allowed.Count == 0 ? "" : $", allowed by name: {string.Join(", ", allowed)}";
         return new("upgrade", $"{(running.Count == 0 ? "none runs" : string.Join(" and ", running))} → {Wanted}{byName}");
     }
@@ -86,6 +89,26 @@ public sealed class UpgradeCheck(StageContext context)
         }
     }
 
-    internal async Task<IReadOnlyList<string>> RunningAsync(CancellationToken cancellation) => _running ??=
-        await context.DeployedImages.VersionsAsync(cancellation);
+    /// <summary>Returns the versions that the slots run. After a <c>Destroy</c>, those that wrote the kept volumes count.</summary>
+    internal async Task<IReadOnlyList<string>> RunningAsync(CancellationToken cancellation)
+    {
+        if (_running is not null) return _running;
+
+        var running = await context.DeployedImages.VersionsAsync(cancellation);
+        if (running.Count > 0) return _running = running;
+
+        _areOfKeptVolumes = true;
+        return _running = (await context.Deployed.ReadAsync(cancellation)).KeptVersions ?? [];
+    }
+
+    private void RequireASnapshotToBePossible(IReadOnlyList<string> versions)
+    {
+        var isSkipped = context.Settings.SkipRules.Contains(SkippableRules.SnapshotBeforeUpgrade);
+        if (!_areOfKeptVolumes || isSkipped || versions is not [var kept] || kept == Wanted) return;
+
+        throw new StageException(
+            $"The kept volumes have the data of Elasticsearch {kept}. {Wanted} would change them without a snapshot, because no node runs.",
+            $"start the cluster as it was: {Advice.Again.With("--elasticsearch-version", kept)}; then deploy {Wanted}\n"
+                + $"or go without a way back: {Advice.Again.With("--skip-rules", SkippableRules.SnapshotBeforeUpgrade)}");
+    }
 }

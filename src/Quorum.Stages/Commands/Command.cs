@@ -32,6 +32,9 @@ internal abstract record Command
     /// <summary>The command takes nodes down outside a roll. So it begins only with the time to bring them back.</summary>
     public virtual bool StopsNodes => false;
 
+    /// <summary>Its guards take the names of <c>--allow</c>. The last such command of a run tells those that none has needed.</summary>
+    public virtual bool TakesAllow => DeploysAs is nameof(Advice.ProvisionInfra) or "RollService";
+
     /// <summary>The runner keeps this command in the record of what is under way until it has ended.</summary>
     public virtual bool IsRecorded => HoldsLock;
 

@@ -1,4 +1,3 @@
-using Quorum.Clients.Git;
 using Quorum.Cluster;
 using Quorum.Cluster.History;
 using Quorum.Foundation;
@@ -37,12 +36,7 @@ internal sealed record CommandRun(
     public async Task<ProvisionedCluster> DeployedClusterAsync()
     {
         Results.Standing = await Standing.ReadAsync(Context, Cancellation);
-        var commit = Results.Standing?.Commit;
-
-        // A job's advice is read later, in a checkout of which nothing is known.
-        var isJob = MainBranch.Of(Settings).IsWorkflowsCheckout;
-        var needsSwitch = commit is not null && (isJob || new Checkout(Settings.Root).Head() != commit);
-        Invocation.Current?.DeployedCommit = needsSwitch ? Checkout.Short(commit!) : null;
+        Invocation.Current?.Deployed = Results.Standing?.Mending;
         return await ClusterAsync();
     }
 

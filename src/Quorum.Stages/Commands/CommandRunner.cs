@@ -114,7 +114,9 @@ internal sealed class CommandRunner : IAsyncDisposable
 
         try
         {
-            return DryRun ? await PreviewAsync(command, run) : await CarryOutAsync(command, run, interrupt);
+            var outcome = DryRun ? await PreviewAsync(command, run) : await CarryOutAsync(command, run, interrupt);
+            var unused = command.Name == _plan.LastOrDefault(each => each.TakesAllow)?.Name ? run.Settings.Consent.Unused : [];
+            return unused.Aggregate(outcome, (told, warning) => told.With(StageOutcome.Warning, warning));
         }
         catch (Exception failure)
         {
@@ -143,6 +145,7 @@ internal sealed class CommandRunner : IAsyncDisposable
     {
         if (_ownsContext && command.HoldsLock) await Context.ResolveSettingsAsync(run.Cancellation);
         var outcome = await command.PreviewAsync(run);
+        if (command.HoldsLock) (await Context.LookAtDeployedAsync(run.Cancellation)).RequireNoNewerRelease(run.Settings);
         return await WorkKeeper.PreviewAsync(command, run, outcome);
     }
 
@@ -194,6 +197,7 @@ internal sealed class CommandRunner : IAsyncDisposable
     {
         if (_ownsContext && Results.Settings is null) await Context.RequireLocalCloudAsync(interrupt);
         _hold = await Context.BeginChangeAsync(progress, interrupt);
+        (await Context.Deployed.ReadAsync(interrupt)).RequireNoNewerRelease(Context.Settings);
         await new LostFlag(Context, progress).TryReadBackAsync(interrupt);
 
         // A cluster that was read before the lock was taken may have changed since.

@@ -21,6 +21,7 @@ public static class GivenSettings
                 name => TextOf(input, name),
                 settings => [.. UnknownNames(settings), .. GroupDefault.Refusals(settings.Infra, input)]);
 
+            read = read with { Origin = new(input, Read) };
             var profiles = input.Items(BuildShape.Profile);
             return profiles.Count > 1 ? read with { EarlierProfiles = [.. profiles.SkipLast(1)] } : read;
         }
@@ -33,12 +34,13 @@ public static class GivenSettings
     /// <summary>Returns the JSON schema of the build's parameters files.</summary>
     public static string Schema(BuildShape build) => ParameterSchema.Of(build, SkippableRules.Names);
 
-    /// <summary>Warns of files of the repository that are valid, but not used.</summary>
+    /// <summary>Warns of files of the repository that are valid but not used, and of consent that stands in one.</summary>
     /// <exception cref="StageException">A file is damaged.</exception>
     public static IEnumerable<string> Warnings(QuorumSettings settings)
     {
         if (AmiLock.WhyUnused(settings) is { } pin) yield return pin;
         if (KnownVersionsFile.WhyUnused(settings.Root) is { } list) yield return list;
+        foreach (var consent in settings.Consent.InFiles) yield return consent;
     }
 
     /// <summary>Returns the values that change no slot, because every node group has its own.</summary>

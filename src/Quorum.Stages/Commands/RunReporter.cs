@@ -45,7 +45,7 @@ internal sealed class RunReporter(QuorumSettings settings, RunResults results, R
             Subject = subject with
             {
                 Commit = CommitOf(settings.Root, deploys: subject.Deployment is not null),
-                DeployedCommit = results.Standing is { } standing ? Checkout.Short(standing.Commit) : null,
+                DeployedCommit = results.Standing?.Commit is { } deployed ? Checkout.Short(deployed) : null,
                 Findings = [.. Findings()],
                 Facts = [.. results.Drift?.Facts ?? [], .. results.Room?.Facts ?? [], .. results.Endings?.Facts ?? []],
             },

@@ -29,6 +29,9 @@ internal sealed class RunResults
 
     public PushedImage? Pushed { get; set; }
 
+    /// <summary>What the nodes run in the place of the pushed image, because a rollback stands.</summary>
+    public (PushedImage Image, string Version)? Held { get; set; }
+
     public ProvisionedInfra? Infra { get; set; }
 
     /// <summary>What a dry run would change of the infrastructure.</summary>

@@ -43,6 +43,8 @@ public sealed partial class WorkflowTests
         ["refresh-pins.yml: pull-request"] = ["contents: write", "pull-requests: write"],
         ["refresh.yml: renew"] = ["actions: write", .. Role],
         ["deploy.yml: go-on"] = ["actions: write", .. Read],
+        ["deploy.yml: make-way"] = ["actions: write", .. Read],
+        ["make-way.yml: cancel"] = ["actions: write", .. Read],
         ["deploy-again.yml: start"] = ["actions: write", .. Read],
         ["deploy-environment.yml: left-out"] = Read,
         ["deploy-if-due.yml: look"] = Role,

@@ -199,7 +199,7 @@ public sealed class AdoptionTests
             "000000000000",
             "eu-west-1",
             default);
-        var adopted = await new Adoption(lookup.FindAsync, []).DecideAsync(state);
+        var adopted = await new Adoption(lookup.FindAsync, _ => false).DecideAsync(state);
         return [.. adopted.Select(resource => resource.Id!)];
     }
 

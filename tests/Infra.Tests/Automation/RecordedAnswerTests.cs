@@ -138,7 +138,7 @@ public sealed class RecordedAnswerTests : PulumiTest
         Assert.Empty(await DecideAsync(Found.Unknown, "forget-es-a1-data"));
 
         Task<List<GraphResource>> DecideAsync(Found found, params string[] allowed) =>
-            new Adoption(_ => Task.FromResult(found), allowed).DecideAsync(state);
+            new Adoption(_ => Task.FromResult(found), allowed.Contains).DecideAsync(state);
     }
 
     [Theory]

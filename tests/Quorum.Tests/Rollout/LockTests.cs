@@ -20,7 +20,7 @@ public sealed class LockTests
     /// <summary>The versions of the lock's parameter. One that SSM has dropped is null.</summary>
     private readonly List<string?> _versions = [];
 
-    private SsmLock Stored => new(Scripted.Client<IAmazonSimpleSystemsManagement>(Answer), "lock");
+    private SsmLock Stored => new(new(Scripted.Client<IAmazonSimpleSystemsManagement>(Answer), "/quorum/test"));
 
     private RollLock Lock => new(_cluster, Ann, _cluster, Policy.Default, _cluster);
 

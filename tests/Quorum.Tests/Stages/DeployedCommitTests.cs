@@ -1,3 +1,4 @@
+using Quorum.Clients.Git;
 using Quorum.Cluster.History;
 using Quorum.Commands.Repository;
 using Quorum.Foundation;
@@ -16,6 +17,8 @@ public sealed class DeployedCommitTests : IDisposable
         Commit(Ours, "first");
         Commit(Ours, "second");
     }
+
+    private MainBranch AtADesk => new("main", Ours, _ => null);
 
     private string Ours => _folder["ours"];
 
@@ -36,7 +39,7 @@ public sealed class DeployedCommitTests : IDisposable
         var deployed = Deploy();
         Clone();
         Commit(Theirs, "third");
-        _folder.Write("theirs/edit", "");
+        _folder.Write("theirs/cluster/edit", "");
 
         Assert.Null(WhyUnknown(deployed, Theirs));
     }
@@ -63,25 +66,43 @@ public sealed class DeployedCommitTests : IDisposable
 
         Assert.Contains("shallow", WhyUnknown(deployed, Theirs), StringComparison.Ordinal);
         Assert.Contains("without git", WhyUnknown(deployed, _folder.Path), StringComparison.Ordinal);
-        Assert.Null(DeployedCommit.Of(_folder.Path, ignoresEdits: false));
+        Assert.Null(DeployedCommit.Of(_folder.Path, AtADesk));
     }
 
     [Fact]
     public void Edits_ThatWereDeployed_AreKnownOnlyWhereTheyWereMade()
     {
         Clone();
-        _folder.Write("ours/edit", "");
+        _folder.Write("ours/cluster/edit", "");
         var deployed = Deploy();
 
-        Assert.Null(WhyUnknown(deployed, Ours));
-        Assert.Contains("uncommitted", WhyUnknown(deployed, Theirs), StringComparison.Ordinal);
+        Assert.Contains("of this checkout", WhyUnknown(deployed, Ours), StringComparison.Ordinal);
+        Assert.Contains("of another checkout", WhyUnknown(deployed, Theirs), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Edits_OfOtherTeamsInTheRepository_DoNotCount()
+    {
+        _folder.Write("ours/search/cluster/users.json", "{}");
+        Run(Ours, "add", "--all");
+        Commit(Ours, "the cluster");
+        _folder.Write("ours/shop/cluster/edit", "");
+        _folder.Write("ours/search/notes.md", "");
+        var search = new Checkout(_folder["ours/search"]);
+        Assert.False(search.IsDirty());
+
+        _folder.Write("ours/search/cluster/users.json", "edited");
+        Assert.True(search.IsDirty());
+        Assert.Equal("{}", search.Show(search.Head()!, _folder["ours/search/cluster/users.json"]));
+        search.Export(search.Head()!, "cluster", _folder.Path);
+        Assert.Equal("{}", File.ReadAllText(_folder["cluster/users.json"]));
     }
 
     /// <summary>The deployed commit is dated before or after every other one, so that its time can contradict the history.</summary>
     [Theory]
     [InlineData(0L)]
     [InlineData(long.MaxValue)]
-    public void Checkout_OfTheMainBranchsWorkflow_IsOlderByItsHistoryAndElseByItsTime(long time)
+    public void Checkout_OfTheMainBranchsWorkflow_IsOlderByItsHistoryAndOnlyInAShallowCloneByItsTime(long time)
     {
         var deployed = new DeployedCommit(new DatedCommit(Deploy().Id, time));
         var unknown = new DeployedCommit(new DatedCommit(new('a', 40), time));
@@ -90,12 +111,14 @@ public sealed class DeployedCommitTests : IDisposable
 
         Assert.False(IsOlder(deployed, Ours));
         Assert.True(IsOlder(deployed, Theirs));
-        Assert.Equal(time > 0, IsOlder(unknown, Ours));
+        Assert.False(IsOlder(unknown, Ours));
+        Run(_folder.Path, "clone", "--quiet", "--no-local", "--depth", "1", "ours", "shallow");
+        Assert.Equal(time > 0, IsOlder(unknown, _folder["shallow"]));
         Assert.False(IsOlder(unknown, _folder.Path));
         Assert.False(unknown.Commit.IsNewerThan(new(_folder.Path)));
 
         static bool IsOlder(DeployedCommit commit, string root) =>
-            Gap.Between(commit, root, isMainsWorkflow: true, Advice.Deploy) is not null;
+            Gap.Between(commit, root, isMainsWorkflow: true, Advice.Deploy)?.Why.Contains("is older than") == true;
     }
 
     [Fact]
@@ -130,7 +153,7 @@ public sealed class DeployedCommitTests : IDisposable
     [Fact]
     public void Parse_AnyText_GivesOnlyAnIdThatGitCannotTakeForAnOption()
     {
-        string[] words = [new('a', 40), new('-', 40), "edited-in", "made", "after", "7", "--all", "", "\n", "é", "0f"];
+        string[] words = [new('a', 40), new('-', 40), "edited-in", "made", "after", "base", "files", "7", "--all", "", "\n", "é", "0f"];
         var random = new Random(56);
         var texts = Enumerable.Range(0, 20_000).Select(_ => string.Join(' ', random.GetItems(words, random.Next(9))));
 
@@ -152,7 +175,7 @@ public sealed class DeployedCommitTests : IDisposable
         folder, "-c", "user.name=Test", "-c", "user.email=test@example.com",
         "commit", "--quiet", "--no-gpg-sign", "--allow-empty", "--message", subject);
 
-    private DeployedCommit Deploy() => DeployedCommit.Parse($"{DeployedCommit.Of(Ours, ignoresEdits: false)}")!;
+    private DeployedCommit Deploy() => DeployedCommit.Parse($"{DeployedCommit.Of(Ours, AtADesk)}")!;
 
     private void Clone(params string[] options) =>
         Run(_folder.Path, ["clone", "--quiet", "--no-local", .. options, "ours", "theirs"]);

@@ -1,5 +1,6 @@
 using System.Text;
 using Quorum.Clients.Changes;
+using Quorum.Clients.Records;
 using Quorum.Commands;
 using Quorum.Commands.Deploy;
 using Quorum.Commands.Inspect;
@@ -35,7 +36,7 @@ public sealed class UnderWayTests
             var kept = WorkText.Fit(works);
             var text = WorkText.Write(kept);
 
-            Assert.InRange(Encoding.UTF8.GetByteCount(text), 2, WorkText.MostBytes);
+            Assert.InRange(Encoding.UTF8.GetByteCount(text), 2, RecordStore.MostBytes);
             Assert.DoesNotContain("{{", text, StringComparison.Ordinal);
             Assert.Equal(works[0].Since, kept[0].Since);
             Assert.Equal(kept.Select(work => $"{work.Finish}"), WorkText.Read(text)!.Select(work => $"{work.Finish}"));

@@ -1,4 +1,5 @@
 using Quorum.LocalCloud.Elasticsearch;
+using Quorum.Models.Elasticsearch;
 using Quorum.Testing.Machine;
 
 namespace Quorum.Stories.Busy;
@@ -60,11 +61,9 @@ public sealed class LargeClusterTests
     [InlineData(40, 300)]
     [Trait(Tier.Name, Tier.Scheduled)]
     [Trait("Weight", "150")]
-    public async Task Cluster_OfUpToTheLargestSizeUnderAwsLimits_IsRolledDrilledAndRestored(int slotsPerZone, int indices)
+    public async Task Cluster_OfUpToTheLargestSizeUnderAwsLimits_IsRolledAndDrilled(int slotsPerZone, int indices)
     {
-        var groups = $$"""{ "data": { "PerZone": {{slotsPerZone}} } }""";
-        await using var lab = await Lab.OpenAsync(Shape.Settled.With(("NodeGroups", groups)));
-        lab.Begin(TimeSpan.FromHours(12));
+        await using var lab = await OpenAsync(slotsPerZone);
         await FillAsync(lab, indices, HourlyFor16Days);
         await using var weather = Weather.AroundTheCluster(lab);
 
@@ -73,17 +72,40 @@ public sealed class LargeClusterTests
         var roll = await MeterAsync(lab, "Deploy");
         Assert.InRange(roll.Sum(each => each.Read), 1, 145 * Megabyte / 5 * slotsPerZone / 20);
         Assert.InRange((await MeterAsync(lab, "RestoreDrill")).Count, 1, 200);
-        await RequireShortRestoreAsync(lab, indices);
         Assert.True(lab.Conditions.Throttled > 0, "AWS's limits were never reached");
     }
 
+    /// <summary>It has few snapshots, because the simulated nodes write the index names of each into every state that they save.</summary>
+    [Theory]
+    [InlineData(20, 3000)]
+    [InlineData(40, 300)]
+    [Trait(Tier.Name, Tier.Scheduled)]
+    [Trait("Weight", "100")]
+    public async Task Cluster_OfUpToTheLargestSizeUnderAwsLimits_IsRestoredOnTwoScreens(int slotsPerZone, int indices)
+    {
+        await using var lab = await OpenAsync(slotsPerZone);
+        await FillAsync(lab, indices, snapshots: 2);
+        await using var weather = Weather.AroundTheCluster(lab);
+
+        await RequireShortRestoreAsync(lab, indices);
+    }
+
+    private static async Task<Lab> OpenAsync(int slotsPerZone)
+    {
+        var lab = await Lab.OpenAsync(Shape.Settled.With(("NodeGroups", $$"""{ "data": { "PerZone": {{slotsPerZone}} } }""")));
+        lab.Begin(TimeSpan.FromHours(12));
+        return lab;
+    }
+
+    private static void ForEachIndex(Lab lab, int indices, Func<ClusterModel, string, object?> change) => lab.World.Do(() =>
+    {
+        var model = lab.World.Get<SimulatedNodes>().Model;
+        model.SavingOnce(() => Enumerable.Range(0, indices).Select(number => change(model, Name(number))).ToList());
+    });
+
     private static async Task RequireShortRestoreAsync(Lab lab, int indices)
     {
-        lab.World.Do(() =>
-        {
-            var model = lab.World.Get<SimulatedNodes>().Model;
-            for (var number = 0; number < indices; number++) model.DeleteIndex(model.Cluster!.Master!, Name(number));
-        });
+        ForEachIndex(lab, indices, (model, name) => model.DeleteIndex(model.Cluster!.Master!, name));
         lab.ForgetPrinted();
         await MeterAsync(lab, "RestoreData --restore-indices logs-*");
 
@@ -111,11 +133,7 @@ public sealed class LargeClusterTests
     private static async Task FillAsync(Lab lab, int indices, int snapshots)
     {
         await lab.SendAsync("PUT", "/_cluster/settings", """{"persistent":{"cluster.routing.allocation.node_concurrent_recoveries":20}}""");
-        lab.World.Do(() =>
-        {
-            var model = lab.World.Get<SimulatedNodes>().Model;
-            for (var number = 0; number < indices; number++) model.CreateIndex(model.Cluster!.Master!, Name(number));
-        });
+        ForEachIndex(lab, indices, (model, name) => model.CreateIndex(model.Cluster!.Master!, name));
         await lab.UntilCalmAsync();
         await lab.SendAsync("PUT", $"/{Name(0)}/_doc/1?refresh=true", """{"line":"one"}""");
         await SnapshotAsync(lab, first: 0, snapshots);

@@ -3,16 +3,18 @@ using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Quorum.Features.Declarations;
 using Quorum.Features.Provisioning;
+using Quorum.Provisioning;
 
 namespace Quorum.Stories.Histories;
 
 /// <summary>
-/// What a cluster has that a deployment could take away, read past Quorum's guards. A slot, a user, a key or a
+/// What a cluster has that a deployment could take away, read past Quorum's guards. A slot, a user, a key, the end of a login or a
 /// definition counts 1, and a retention counts its days. Retentions are found by their names, so a new one is covered.
 /// </summary>
 internal sealed partial class Holdings
 {
     private readonly Dictionary<string, double> _amounts = [];
+    private readonly HashSet<string> _networks = [];
 
     public static async Task<Holdings> ReadAsync(Lab lab)
     {
@@ -22,6 +24,7 @@ internal sealed partial class Holdings
         foreach (var resource in (await AppliedGraph.ReadAsync(lab.Settings, lab.Cancellation))!.Graph.Resources)
         {
             if (resource.Type == "aws:lb/loadBalancer:LoadBalancer") holdings._amounts[$"the load balancer {resource.Name}"] = 1;
+            if (resource.Text("cidrIpv4") is { } block && IsChosen(resource)) holdings._networks.Add(block);
             holdings.AddRetentions(resource.Name, JsonNode.Parse(resource.Inputs.GetRawText()));
         }
 
@@ -49,11 +52,18 @@ internal sealed partial class Holdings
         .. from held in _amounts
            where later._amounts.GetValueOrDefault(held.Key, RetentionPath.IsMatch(held.Key) ? held.Value : 0) < held.Value
            select held.Key,
+        .. _networks.Except(later._networks).Concat(later._networks.Except(_networks)).Select(block => $"the rule for {block}"),
     ];
+
+    private static bool IsChosen(GraphResource rule) => rule.Type == AwsTypes.IngressRule && !rule.Name.StartsWith("endpoints-");
 
     private void Add(Definition definition)
     {
-        if ($"{definition.Body["enabled"]}" != "false") _amounts[$"{definition.Id}"] = 1;
+        var isEnabled = $"{definition.Body["enabled"]}" != "false";
+        _amounts[isEnabled ? $"{definition.Id}" : $"the end of {definition.Id}"] = 1;
+        if (isEnabled && (definition.Id.Kind == Kind.User || definition.Id.Kind == Kind.Role))
+            _amounts[$"the rights {definition.Hash} of {definition.Id}"] = 1;
+
         AddRetentions($"{definition.Id}", definition.Body);
     }
 

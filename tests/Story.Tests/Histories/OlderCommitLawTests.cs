@@ -1,4 +1,3 @@
-using Quorum.LocalCloud.Ssm;
 using static Quorum.Testing.PromiseBrokenException;
 
 namespace Quorum.Stories.Histories;
@@ -60,8 +59,7 @@ public sealed class OlderCommitLawTests
 
         Assert.Contains(lost, broken.Message, StringComparison.Ordinal);
 
-        void DropTheRecord() =>
-            lab.World.Do(() => lab.World.Get<ParameterStore>().Delete($"{lab.Settings.ParameterPath}/roll/deployed-commit"));
+        void DropTheRecord() => Team.ForgetWhatIsDeployed(lab);
     }
 
     /// <summary>The oldest commit takes nothing away, so it passes. That must not make the next one look new.</summary>

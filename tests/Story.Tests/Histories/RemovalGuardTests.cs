@@ -1,4 +1,3 @@
-using Quorum.Cluster.History;
 using Quorum.Commands.Deploy.Consent;
 using Quorum.Foundation;
 using Quorum.Pipeline;
@@ -66,7 +65,8 @@ public sealed class RemovalGuardTests : Story
         await Lab.MustAsync("RollService");
         Lab.SwitchTo(older);
         Lab.Copy.Write(Users, """{"ada":{"read":["b"],"api_key":true},"bob":{"read":["b"]},"cyd":{"read":["a"]}}""");
-        Assert.Equal(["disable user dee", "end the API key of user cyd"], await DefinitionsLostAsync());
+        Assert.Equal(
+            ["change the rights of user ada, user bob", "end the API key of user cyd", "disable user dee"], await DefinitionsLostAsync());
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Lab.OnClusterAsync(
             (context, cluster) => new Removals(context).OfDefinitionsAsync(cluster, new(canceled: true))));
@@ -110,7 +110,7 @@ public sealed class RemovalGuardTests : Story
         Assert.Null(await WayBackAsync());
         await NoteAsync();
         using var context = new StageContext(Lab.Settings, Lab.Clock);
-        Assert.Equal(deployed, (await DeployedCommit.ReadAsync(context, Lab.Cancellation))?.Id);
+        Assert.Equal(deployed, (await context.Deployed.ReadAsync(Lab.Cancellation)).Stack?.Commit?.Id);
     }
 
     /// <summary>The cancel ends the call to AWS, which the SDK would otherwise repeat in real time.</summary>
@@ -138,7 +138,8 @@ public sealed class RemovalGuardTests : Story
     private async Task NoteAsync()
     {
         using var context = new StageContext(Lab.Settings, Lab.Clock);
-        await new RemovalGuard(context, null).NoteAsync(Lab.Cancellation);
+        await context.Deployed.NoteStackAsync(isDone: true, Lab.Cancellation);
+        await context.Deployed.NoteDefinitionsAsync("its content", Lab.Cancellation);
     }
 
     private Task<string[]> InfraLostAsync() =>

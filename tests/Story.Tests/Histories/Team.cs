@@ -1,3 +1,5 @@
+using Quorum.Clients.Changes;
+using Quorum.LocalCloud.Ssm;
 using Quorum.Models.Kernel;
 
 namespace Quorum.Stories.Histories;
@@ -30,6 +32,13 @@ internal static class Team
         edit?.Apply(lab);
         return lab.Commit($"{edit}.");
     }
+
+    /// <summary>A planted bug: the guards find no record.</summary>
+    public static void ForgetWhatIsDeployed(Lab lab) => lab.World.Do(() =>
+    {
+        foreach (var record in (string[])[RecordName.Deployed, RecordName.DeployedCommit])
+            lab.World.Get<ParameterStore>().Delete(lab.Settings.ParameterPath + record);
+    });
 
     /// <summary>Plays each history in a lab of its own, in a circumstance that the commit's seed chooses.</summary>
     /// <param name="play">Returns false for a history that cannot happen, because Deploy refuses one of its commits.</param>

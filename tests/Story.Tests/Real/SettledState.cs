@@ -114,7 +114,7 @@ internal sealed class SettledState(Lab lab)
     private async Task PutParametersBackAsync(bool wasBroken)
     {
         using var aws = new AwsClients(lab.Settings);
-        await new SsmLock(aws.Ssm, LockName).BreakAsync(lab.Cancellation);
+        await new SsmLock(new(aws.Ssm, lab.Settings.ParameterPath)).BreakAsync(lab.Cancellation);
 
         var present = await ParametersAsync();
         var uuid = TaskSecrets.BootstrappedParameter(lab.Settings.ParameterPath);

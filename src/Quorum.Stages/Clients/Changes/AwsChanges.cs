@@ -9,14 +9,6 @@ namespace Quorum.Clients.Changes;
 /// <summary>Announces the writes of an AWS client. A call that is not known to be harmless counts as one.</summary>
 internal sealed class AwsChanges(ChangeWatch watch) : PipelineHandler
 {
-    /// <summary>This parameter holds the record of what is under way. Its name follows the cluster's path.</summary>
-    public const string RecordParameter = "/roll/under-way";
-
-    /// <summary>This parameter says where the stack's state is, and which run has locked it.</summary>
-    public const string StackParameter = "/roll/stack";
-
-    private const string LockParameter = "/roll/lock";
-
     private static readonly string[] Reading = ["Describe", "Get", "BatchGet", "BatchCheck", "List", "Filter"];
 
     public override async Task<T> InvokeAsync<T>(IExecutionContext executionContext)
@@ -40,11 +32,6 @@ internal sealed class AwsChanges(ChangeWatch watch) : PipelineHandler
         _ => Change.Lasts,
     };
 
-    private static Change OfParameter(string name)
-    {
-        var isBookkeeping = name.EndsWith(LockParameter, StringComparison.Ordinal)
-            || name.EndsWith(StackParameter, StringComparison.Ordinal)
-            || name.EndsWith(RecordParameter, StringComparison.Ordinal);
-        return isBookkeeping ? Change.None : Change.Lasts;
-    }
+    private static Change OfParameter(string name) =>
+        RecordName.Bookkeeping.Any(record => name.EndsWith(record, StringComparison.Ordinal)) ? Change.None : Change.Lasts;
 }

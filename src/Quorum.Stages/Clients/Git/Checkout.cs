@@ -1,17 +1,26 @@
 using System.ComponentModel;
 using System.Diagnostics;
+using System.Formats.Tar;
 using System.Globalization;
+using System.Text;
+using Quorum.Foundation;
 
 namespace Quorum.Clients.Git;
 
 /// <summary>Asks git about the repository that a run was started in. It changes nothing.</summary>
 internal sealed class Checkout(string root)
 {
+    /// <summary>A search through the history looks at this many of the commits that changed the cluster's files.</summary>
+    private const int MostCommits = 50;
+
+    /// <summary>Only these folders go into a deployment. Other teams may have others in the same repository.</summary>
+    private static readonly string[] OwnFolders = [".nuke", "build", "cluster", "images", "infra"];
+
     /// <summary>Returns the full id of HEAD, or null without git, a repository or a commit.</summary>
     public string? Head() => Ask("rev-parse", "--verify", "--quiet", "HEAD");
 
-    /// <summary>Says whether files differ from HEAD. A new file counts, unless it is ignored.</summary>
-    public bool IsDirty() => Ask("--no-optional-locks", "status", "--porcelain") is { Length: > 0 };
+    /// <summary>Says whether the cluster's own files differ from HEAD. A new file counts, unless it is ignored.</summary>
+    public bool IsDirty() => Ask(["--no-optional-locks", "status", "--porcelain", "--", .. OwnFolders]) is { Length: > 0 };
 
     /// <summary>Says whether this clone lacks older commits, as the one of a CI job usually does.</summary>
     public bool IsShallow() => Ask("rev-parse", "--is-shallow-repository") == "true";
@@ -43,11 +52,54 @@ internal sealed class Checkout(string root)
         return IsAncestor(remote, local) ? local : remote;
     }
 
+    /// <summary>Returns the newest commit that HEAD shares with another one, or null when the clone shows none.</summary>
+    public string? ForkWith(string? commit) => commit is not null && IsId(commit) ? Ask("merge-base", "HEAD", commit) : null;
+
+    /// <summary>Returns the newest commit of HEAD that a branch has: on origin, or without an origin in this clone.</summary>
+    public string? ForkWithBranch(string branch) =>
+        Ask("merge-base", "HEAD", $"refs/remotes/origin/{branch}") ?? Ask("merge-base", "HEAD", $"refs/heads/{branch}");
+
+    /// <summary>Says whether a branch or a tag leads to this commit. Other clones cannot get it otherwise.</summary>
+    public bool IsReachable(string commit) => IsId(commit) && Ask("for-each-ref", "--count=1", "--contains", commit) is [_, ..];
+
+    /// <summary>Returns the commits of HEAD that have changed the cluster's files, the newest first.</summary>
+    /// <param name="after">Leaves this commit and its history out. Null goes back to the first commit.</param>
+    public string[] Changes(string? after) =>
+        Lines(Ask(
+            ["rev-list", "--full-history", $"--max-count={MostCommits}", after is null ? "HEAD" : $"{after}..HEAD", "--", .. OwnFolders]));
+
+    /// <summary>Returns a short hash of the cluster's files in a commit. A squash or a rebase that changes none of them keeps it.</summary>
+    public string FilesOf(string commit) => ShortHash.Of(Ask(["ls-tree", commit, "--", .. OwnFolders]) ?? commit);
+
+    /// <summary>Returns a file as a commit has it, or null when that has none.</summary>
+    /// <param name="path">A full path in the checkout.</param>
+    public string? Show(string commit, string path) => Ask("show", $"{commit}:./{Path.GetRelativePath(root, path).Replace('\\', '/')}");
+
+    /// <summary>Writes one of the cluster's folders, as a commit has it, into another place. The commit may lack it.</summary>
+    public void Export(string commit, string folder, string target)
+    {
+        var archive = Path.Combine(target, $"{folder}.tar");
+        if (Ask("archive", "--format=tar", $"--output={archive}", commit, "--", folder) is null) return;
+
+        // A link may lead out of the folder, and must not be followed to write.
+        using var entries = new TarReader(File.OpenRead(archive));
+        while (entries.GetNextEntry() is { } entry)
+        {
+            if (entry.EntryType != TarEntryType.RegularFile || entry.Name.Split('/').Contains("..")) continue;
+
+            var file = Path.Combine(target, entry.Name);
+            Directory.CreateDirectory(Path.GetDirectoryName(file)!);
+            entry.ExtractToFile(file, overwrite: true);
+        }
+    }
+
     /// <summary>Returns the beginning of a commit's id, as people read it.</summary>
     public static string Short(string commit) => commit[..Math.Min(commit.Length, 8)];
 
     /// <summary>Anything else could be taken for an option.</summary>
     private static bool IsId(string text) => text.All(char.IsAsciiHexDigit);
+
+    private static string[] Lines(string? text) => text?.Split('\n', StringSplitOptions.RemoveEmptyEntries) ?? [];
 
     private static long? Number(string? text) =>
         long.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : null;
@@ -63,6 +115,7 @@ internal sealed class Checkout(string root)
             WorkingDirectory = root,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
+            StandardOutputEncoding = Encoding.UTF8,
         };
         try
         {

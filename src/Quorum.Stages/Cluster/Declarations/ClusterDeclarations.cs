@@ -35,6 +35,10 @@ internal sealed class ClusterDeclarations(StageContext context)
     public bool DiffersFrom(Dictionary<string, string>? earlier) =>
         !DeclarationsHistory.HashesOf(_declared).ToHashSet().SetEquals(earlier ?? []);
 
+    /// <inheritdoc cref="DeclarationsHistory.Cuts"/>
+    public IEnumerable<string> CutsSince(Dictionary<string, string>? values) =>
+        values is null ? [] : DeclarationsHistory.Cuts(_declared, values);
+
     /// <summary>Describes how the folder differs from that of an earlier plan, and adds the warnings.</summary>
     public string Since(Dictionary<string, string>? earlier, Dictionary<string, string>? values = null)
     {

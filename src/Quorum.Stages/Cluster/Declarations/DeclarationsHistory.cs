@@ -42,6 +42,17 @@ internal static class DeclarationsHistory
         }
     }
 
+    /// <summary>Returns a line for each retention that is shorter than in the earlier record.</summary>
+    public static IEnumerable<string> Cuts(IReadOnlyList<Definition> declared, Dictionary<string, string> earlierValues)
+    {
+        var values = ValuesOf(declared);
+        return
+            from definition in declared
+            let before = Below($"{definition.Id}", earlierValues)
+            from cut in Retention.Cuts(definition.Id, before.Count == 0 ? null : before, Below($"{definition.Id}", values))
+            select cut;
+    }
+
     /// <summary>Returns the values of one definition by their paths.</summary>
     private static Dictionary<string, string> Below(string id, Dictionary<string, string> values)
     {

@@ -6,13 +6,13 @@ namespace Quorum.Cluster.History;
 /// <param name="Time">The committer's time in seconds since 1970. Earlier releases did not note it.</param>
 internal sealed record DatedCommit(string Id, long? Time)
 {
-    /// <summary>The history decides where the clone has it. Otherwise the times of the two commits do.</summary>
+    /// <summary>The history decides. Only a clone that lacks this commit goes by the times of the two.</summary>
     public bool IsNewerThan(Checkout checkout)
     {
         var head = checkout.Head();
         if (head is null || checkout.Contains(Id)) return false;
 
-        return checkout.LeadsTo(Id) || checkout.TimeOf(head) < (Time ?? checkout.TimeOf(Id));
+        return checkout.TimeOf(Id) is null ? checkout.TimeOf(head) < Time : checkout.LeadsTo(Id);
     }
 
     public override string ToString() => Checkout.Short(Id);

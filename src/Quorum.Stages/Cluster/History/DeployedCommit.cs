@@ -1,21 +1,18 @@
 using System.Globalization;
-using System.Security.Cryptography;
-using System.Text;
-using Quorum.Clients.Aws;
 using Quorum.Clients.Git;
-using Quorum.Pipeline;
+using Quorum.Foundation;
 
 namespace Quorum.Cluster.History;
 
 /// <summary>
-/// The commit that was last deployed, as the parameter <c>roll/deployed-commit</c> keeps it:
-/// <c>ID [edited-in PLACE] [made TIME] [after ID TIME]</c>.
+/// The commit that something was deployed from, as the records keep it:
+/// <c>ID [edited-in PLACE] [made TIME] [after ID TIME] [base ID] [files HASH]</c>.
 /// </summary>
-/// <param name="EditedIn">Names the checkout whose uncommitted edits went with it. It is null without edits.</param>
+/// <param name="EditedIn">Names the checkout whose uncommitted edits or typed options went with it. It is null without any.</param>
 internal sealed record DeployedCommit(DatedCommit Commit, string? EditedIn = null)
 {
-    private const string Edited = "edited-in", Made = "made", After = "after";
-    private const int ShortestId = 40, PlaceBytes = 8;
+    private const string Edited = "edited-in", Made = "made", After = "after", OfMain = "base", OfFiles = "files";
+    private const int ShortestId = 40;
 
     public string Id => Commit.Id;
 
@@ -27,26 +24,30 @@ internal sealed record DeployedCommit(DatedCommit Commit, string? EditedIn = nul
 
     public DatedCommit Newest => WentBackFrom ?? Commit;
 
-    /// <returns>Null when no deployment has noted a commit.</returns>
-    public static async Task<DeployedCommit?> ReadAsync(StageContext context, CancellationToken cancellation)
-    {
-        var parameter = await context.Aws.Ssm.FindAsync(context.Store.CommitName, cancellation);
-        return Parse(parameter?.Value);
-    }
+    /// <summary>The commit at which it has left the main branch. It outlives a squash. Null when the main branch had it.</summary>
+    public string? Base { get; init; }
+
+    /// <summary>As <see cref="Checkout.FilesOf"/>. Earlier releases did not note it.</summary>
+    public string? Files { get; init; }
 
     /// <summary>Returns the record for a deployment from this checkout.</summary>
     /// <param name="before">The record that it replaces.</param>
     /// <returns>Null for a checkout without git, and for one without a commit.</returns>
-    public static DeployedCommit? Of(string root, bool ignoresEdits, DeployedCommit? before = null)
+    public static DeployedCommit? Of(string root, MainBranch main, DeployedCommit? before = null)
     {
         var checkout = new Checkout(root);
         var head = checkout.Head();
         if (head is null) return null;
 
-        var isEdited = !ignoresEdits && checkout.IsDirty();
+        // A workflow puts files of its own into the checkout, and its options stand in the repository.
+        var isTyped = Invocation.Current?.Shaping(Advice.Deploy).Any() == true;
+        var isEdited = !main.IsCheckedOut && (isTyped || checkout.IsDirty());
+        var fork = main.IsCheckedOut ? head : checkout.ForkWithBranch(main.Name);
         return new(new DatedCommit(head, checkout.TimeOf(head)), isEdited ? PlaceOf(root) : null)
         {
             WentBackFrom = before is not null && before.Newest.IsNewerThan(checkout) ? before.Newest : null,
+            Base = fork == head ? null : fork,
+            Files = checkout.FilesOf(head),
         };
     }
 
@@ -58,12 +59,14 @@ internal sealed record DeployedCommit(DatedCommit Commit, string? EditedIn = nul
 
         var place = words is [_, Edited, var named, ..] ? named : null;
         var rest = words[(place is null ? 1 : 3)..];
-        var time = rest.SkipWhile(word => word != Made).ElementAtOrDefault(1);
-        var after = rest.SkipWhile(word => word != After).ToList();
-        return new(new DatedCommit(words[0], Seconds(time)), place)
+        return new(new DatedCommit(words[0], Seconds(Behind(Made))), place)
         {
-            WentBackFrom = after is [_, var id, ..] && IsId(id) ? new(id, Seconds(after.ElementAtOrDefault(2))) : null,
+            WentBackFrom = Behind(After) is { } id && IsId(id) ? new(id, Seconds(Behind(After, 2))) : null,
+            Base = Behind(OfMain) is { } fork && IsId(fork) ? fork : null,
+            Files = Behind(OfFiles) is [_, ..] hash && hash.All(char.IsAsciiHexDigit) ? hash : null,
         };
+
+        string? Behind(string word, int distance = 1) => rest.SkipWhile(each => each != word).ElementAtOrDefault(distance);
     }
 
     /// <summary>Says whether the uncommitted edits that were deployed, if there were any, are this checkout's.</summary>
@@ -74,7 +77,9 @@ internal sealed record DeployedCommit(DatedCommit Commit, string? EditedIn = nul
         var edited = EditedIn is null ? "" : $" {Edited} {EditedIn}";
         var made = Commit.Time is null ? "" : $" {Made} {Commit.Time}";
         var after = WentBackFrom is null ? "" : $" {After} {WentBackFrom.Id} {WentBackFrom.Time}".TrimEnd();
-        return Id + edited + made + after;
+        var fork = Base is null ? "" : $" {OfMain} {Base}";
+        var files = Files is null ? "" : $" {OfFiles} {Files}";
+        return Id + edited + made + after + fork + files;
     }
 
     private static bool IsId(string word) => word.Length >= ShortestId && word.All(char.IsAsciiHexDigit);
@@ -83,9 +88,5 @@ internal sealed record DeployedCommit(DatedCommit Commit, string? EditedIn = nul
         long.TryParse(word, NumberStyles.None, CultureInfo.InvariantCulture, out var seconds) ? seconds : null;
 
     /// <summary>A hash, because roles that only read may see the parameter, and a path can name a person.</summary>
-    private static string PlaceOf(string root)
-    {
-        var place = Encoding.UTF8.GetBytes($"{Environment.MachineName} {Path.GetFullPath(root)}");
-        return Convert.ToHexStringLower(SHA256.HashData(place).AsSpan(0, PlaceBytes));
-    }
+    private static string PlaceOf(string root) => ShortHash.Of($"{Environment.MachineName} {Path.GetFullPath(root)}");
 }

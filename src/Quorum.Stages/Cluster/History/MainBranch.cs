@@ -13,6 +13,8 @@ internal sealed class MainBranch(string name, string root, Func<string, string?>
     public static MainBranch Of(QuorumSettings settings) => new(
         settings.Infra.GitHubBranch, settings.Root, Invocation.Current?.Variable ?? Environment.GetEnvironmentVariable);
 
+    public string Name => name;
+
     public bool IsCheckedOut => IsWorkflowsCheckout && variable("GITHUB_REF") == $"refs/heads/{name}";
 
     /// <summary>A pull request's checkout is what the main branch will be after the merge.</summary>

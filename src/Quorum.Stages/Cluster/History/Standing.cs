@@ -7,40 +7,73 @@ using Quorum.Pipeline;
 namespace Quorum.Cluster.History;
 
 /// <summary>Which commit a cluster has, and how far the repository has moved on. It is for commands that only look.</summary>
-/// <param name="Commit">The full id of the commit that is deployed, or that an unfinished deployment goes to.</param>
-/// <param name="Text">Both facts for people. It follows the word "deployed".</param>
-internal sealed record Standing(string Commit, string Text)
+/// <param name="Commit">The full id of the commit that the nodes have, or that an unfinished deployment goes to. Null without git.</param>
+/// <param name="Text">These facts for people. It follows the word "deployed".</param>
+internal sealed record Standing(string? Commit, string Text)
 {
     /// <summary>The name of the fact in an outcome.</summary>
     public const string Fact = "deployed";
 
-    /// <returns>Null when no commit is recorded, and when the record cannot be read.</returns>
+    /// <summary>Says how advice to deploy mends the cluster, and brings nothing new.</summary>
+    public DeployedCheckout? Mending { get; private init; }
+
+    /// <inheritdoc cref="Deployed.StandingRollback"/>
+    public string? Rollback { get; private init; }
+
+    /// <returns>Null when neither a commit nor a rollback is recorded, and when the record cannot be read.</returns>
     public static async Task<Standing?> ReadAsync(StageContext context, CancellationToken cancellation)
     {
-        if (await context.IsLocalCloudDownAsync(cancellation)) return null;
+        var deployed = await context.LookAtDeployedAsync(cancellation);
+        if (deployed is { Stack.Commit: null, Rejected: null }) return null;
 
         // The command itself meets the same failure next, and explains it.
-        return await AwsFailures.OrElse(_ => null, async () =>
-        {
-            var deployed = await DeployedCommit.ReadAsync(context, cancellation);
-            if (deployed is null) return null;
-
-            var works = await context.UnderWay.ReadAsync(cancellation) ?? [];
-            return Of(deployed, works, context.Settings.Root, context.Settings.Infra.GitHubBranch);
-        });
+        var works = await AwsFailures.OrElse(_ => null, () => context.UnderWay.ReadAsync(cancellation));
+        return Of(deployed, works ?? [], context.Settings.Root, MainBranch.Of(context.Settings));
     }
 
-    public static Standing Of(DeployedCommit deployed, IReadOnlyList<WorkRecord> works, string root, string branch)
+    public static Standing? Of(Deployed deployed, IReadOnlyList<WorkRecord> works, string root, MainBranch main)
     {
         // The id is printed in a command, so a damaged record must not get that far.
-        var unfinished = DeployedCommit.Parse(works.FirstOrDefault(IsDeployment)?.Commit)?.Id;
-        var commit = unfinished ?? deployed.Id;
+        var unfinished = DeployedCommit.Parse(works.FirstOrDefault(IsDeployment)?.Commit);
+        var stack = deployed.Stack?.Commit;
+        var rollback = deployed.StandingRollback;
+        if ((unfinished ?? deployed.Nodes?.Commit ?? stack) is not { } nodes)
+            return rollback is null ? null : new(null, rollback) { Rollback = rollback };
 
-        var name = Checkout.Short(commit);
-        if (unfinished is not null) name += ", in part";
-        else if (deployed.EditedIn is not null) name += ", with uncommitted edits";
+        var checkout = new Checkout(root);
+        List<string> facts = [Checkout.Short(nodes.Id)];
+        if (unfinished is not null) facts[0] += ", in part";
+        else if (nodes.EditedIn is not null) facts[0] += ", with uncommitted edits or typed options";
 
-        return new(commit, string.Join("; ", [name, .. Distances(new(root), commit, branch)]));
+        var isStackAhead = unfinished is null && rollback is null && deployed.Tried is null
+            && deployed.Nodes?.OnStack is { } formerStack && formerStack != deployed.Stack?.Content && stack?.Id != nodes.Id;
+        if (isStackAhead && stack is not null) facts.Add($"the stack has {stack.Commit}");
+        if (rollback is not null) facts.Add(rollback);
+
+        // While a rollback stands, a deployment leaves the nodes alone. So the commit of cluster/ brings nothing new.
+        var whole = (rollback is null || unfinished is not null ? null : deployed.Definitions?.Commit) ?? nodes;
+        var mending = new DeployedCheckout(Available(whole, checkout, main), Available(isStackAhead ? stack! : whole, checkout, main))
+        {
+            KeepsTheStack = isStackAhead,
+            Here = main.IsWorkflowsCheckout ? null : checkout.Head(),
+        };
+        IEnumerable<string> distances = mending.Nodes == whole.Id || whole != nodes
+            ? Distances(checkout, nodes.Id, main.Name)
+            : [mending.Nodes is null ? "no branch has that commit" : $"it is now {Checkout.Short(mending.Nodes)}"];
+        return new(nodes.Id, string.Join("; ", facts.Concat(distances))) { Mending = mending, Rollback = rollback };
+    }
+
+    /// <summary>Returns a commit with these files that the reader can get, or null. A squash or a rebase leaves the own one behind.</summary>
+    private static string? Available(DeployedCommit deployed, Checkout checkout, MainBranch main)
+    {
+        var head = checkout.Head();
+        if (head is null || checkout.IsReachable(deployed.Id) || (head == deployed.Id && !main.IsWorkflowsCheckout)) return deployed.Id;
+
+        // A commit of the main branch may only be missing in this clone. A workflow has fetched all, unless its clone is shallow.
+        var isUnfetched = deployed.Base is null && checkout.TimeOf(deployed.Id) is null;
+        if (isUnfetched && (checkout.IsShallow() || !main.IsWorkflowsCheckout)) return deployed.Id;
+
+        return checkout.Changes(checkout.ForkWith(deployed.Base)).FirstOrDefault(commit => checkout.FilesOf(commit) == deployed.Files);
     }
 
     private static bool IsDeployment(WorkRecord work) => Advice.To(work.Command).Deploys;

@@ -49,7 +49,7 @@ internal sealed class ParameterRepair(StageContext context, IProgress<StageProgr
     private List<LostKey> RequireConsent(LostParameters lost)
     {
         var keys = LostKey.Among(lost);
-        if (keys.TrueForAll(key => context.Settings.Provision.Allow.Contains(key.Allowed))) return keys;
+        if (keys.TrueForAll(key => context.Settings.Consent.Allows(key.Allowed))) return keys;
 
         throw new StageException(
             $"The infrastructure was not changed: SSM has lost {Words.List(keys.Select(key => key.Parameter))}, "

@@ -33,6 +33,9 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
     /// <summary>The run goes on to the cluster, so this first stage also refuses its removals.</summary>
     public bool LeadsToTheCluster { get; init; }
 
+    /// <summary>The run skips <c>ProvisionInfra</c>, so it removes nothing of the stack.</summary>
+    public bool SkipsTheStack { get; init; }
+
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {
         // The first stage refuses a wrong cluster/ too, before anything is pushed or provisioned.
@@ -53,7 +56,7 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
     public override async Task<StageOutcome> PreviewAsync(CommandRun run)
     {
         var outcome = await PreviewAsync(run, run.Image);
-        var guard = new RemovalGuard(run.Context, Confirm) { IsPreview = true };
+        var guard = new RemovalGuard(run.Context, Confirm) { IsPreview = true, SkipsTheStack = SkipsTheStack };
         if (LeadsToTheCluster) await guard.RequireAsync(run.Cancellation);
         return outcome;
     }
@@ -82,7 +85,7 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
     /// <summary>A person hears at once that a deployment goes back, while there is still time to stop it.</summary>
     private async Task RequireNoLossAsync(CommandRun run)
     {
-        var guard = new RemovalGuard(run.Context, Confirm);
+        var guard = new RemovalGuard(run.Context, Confirm) { SkipsTheStack = SkipsTheStack };
         await guard.RequireAsync(run.Cancellation);
 
         var wayBack = await guard.WayBackAsync(run.Cancellation);

@@ -2,11 +2,13 @@ using System.Text.Json;
 using Quorum.Clients.Aws;
 using Quorum.Clients.Git;
 using Quorum.Cluster;
+using Quorum.Commands.Deploy.Consent;
 using Quorum.Features.Provisioning;
 using Quorum.Features.Roll;
 using Quorum.Features.Stacks;
 using Quorum.Features.Stacks.Engines;
 using Quorum.Foundation;
+using Quorum.Infra;
 using Quorum.Pipeline;
 using Quorum.Provisioning;
 using Quorum.Provisioning.Plan;
@@ -17,8 +19,8 @@ using Quorum.Settings;
 namespace Quorum.Commands.Deploy;
 
 /// <summary>
-/// Plans a deployment to a cluster that is as an earlier plan left it. It asks no account: the guards of a deployment
-/// get their facts from that plan.
+/// Gathers the facts of a plan from an earlier plan, which is taken as deployed. It asks no account: the guards of a
+/// deployment get what they need from that plan.
 /// </summary>
 internal sealed class PlanComparison(QuorumSettings settings, PlannedCheckout checkout, KeptPlan earlier)
 {
@@ -43,7 +45,7 @@ internal sealed class PlanComparison(QuorumSettings settings, PlannedCheckout ch
     /// <summary>An account takes no image without a pin, so the version of such a plan has never run.</summary>
     private string[] Running => earlier is { Version: { } version, Unpinned: null } ? [version] : [];
 
-    public async Task<DeploymentPlan> MakeAsync(CancellationToken cancellation)
+    public async Task<PlanFacts> ReadAsync(CancellationToken cancellation)
     {
         var final = FinalSettings();
         var infra = await InfraPlan.MakeAsync(final, cancellation, earlier.Graph.GetRawText());
@@ -54,36 +56,35 @@ internal sealed class PlanComparison(QuorumSettings settings, PlannedCheckout ch
         var kept = await checkout.KeepAsync(tag, infra, cancellation);
         var image = tag == earlier.Tag ? "the same as before" : $"it changes, and gets the tag {checkout.Image.Name(tag)}";
         var restarts = Restarts(new(settings, infra.Graph, tag), tag).ToList();
-        var ofSlots = PlanEffect.OfSlots(PresentSlots, settings.Infra.Slots, restarts).ToList();
         var roll = restarts is []
             ? "no slot restarts\n"
             : $"{Words.List(restarts.Select(note => note.Slot))} restart, in an order that only the cluster can tell\n";
-        var kibana = KibanaChange(kept.KibanaTag);
-
-        List<PlanEffect> effects =
-        [
-            .. PlanEffect.OfVersion(earlier.Version is null ? [] : [earlier.Version], settings.ElasticsearchVersion),
-            .. ofSlots,
-            .. PlanEffect.OfStack(stack.Steps, infra.ChangesOutputs && ofSlots is []),
-            .. PlanEffect.If(checkout.Declarations.DiffersFrom(earlier.Declared), "change cluster/"),
-            .. PlanEffect.If(kibana is not null, "change Kibana"),
-            .. PlanEffect.If(kept.Release != earlier.Release, $"apply what is new in Quorum {kept.Release}"),
-        ];
 
         // A pull request is not to blame for a pin that its base lacks too, as that of a new repository does.
         var lackedThePin = kept.Unpinned is not null && (kept.Unpinned == earlier.Unpinned || tag == earlier.Tag);
         var missingPin = checkout.MissingPin;
-        var resources = infra.RenderComparison();
-        return new(checkout.WithWarnings(image), resources, roll, infra.Mermaid, effects.Count > 0, kept)
+        return new(infra, image, infra.RenderComparison(), roll, checkout.Declarations.Since(earlier.Declared, earlier.Values))
         {
-            Effects = effects,
-            Declared = checkout.Declarations.Since(earlier.Declared, earlier.Values),
-            Kibana = kibana,
+            Slots = PresentSlots,
+            Versions = earlier.Version is null ? [] : [earlier.Version],
+            Restarts = restarts,
+            Stack = stack,
+            ChangesOutputs = infra.ChangesOutputs,
+            ChangesDeclared = checkout.Declarations.DiffersFrom(earlier.Declared),
+            Kibana = KibanaChange(kept.KibanaTag),
+            Removals = [.. Present is null ? [] : Removals.OfStack(_before, settings.Infra), .. OfDefinitions(kept)],
+            Others = [.. PlanEffect.If(earlier.Release != QuorumRelease.Own, $"apply what is new in Quorum {QuorumRelease.Own}")],
             Refusal = Refusal(stack, final, lackedThePin ? null : missingPin),
-            Administrator = checkout.ForAnAdministrator(stack.Steps),
             Warnings = lackedThePin ? [$"As before this change, Deploy is refused: {missingPin}"] : [],
             Basis = Basis(),
         };
+    }
+
+    private IEnumerable<Removal> OfDefinitions(KeptPlan now)
+    {
+        var cuts = checkout.Declarations.CutsSince(earlier.Values).Select(cut => new Removal(cut) { IsCut = true });
+        var gone = (earlier.Declared ?? []).Keys.Except((now.Declared ?? []).Keys);
+        return cuts.Concat(gone.Select(id => new Removal(id.StartsWith("user ", StringComparison.Ordinal) ? "disable" : "remove", id)));
     }
 
     /// <summary>Returns the settings of the stack's last update, when the leaving slots are empty.</summary>

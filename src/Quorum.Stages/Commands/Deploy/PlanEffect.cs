@@ -1,3 +1,4 @@
+using Quorum.Commands.Deploy.Consent;
 using Quorum.Foundation;
 using Quorum.Infra;
 using Quorum.Provisioning;
@@ -45,6 +46,19 @@ internal sealed record PlanEffect(string Brief, params string[] Lines)
         if (resources == 0) return If(changesOutputs, "update the stack's outputs");
 
         return [new($"change {Words.Count(resources, "resource")}")];
+    }
+
+    /// <summary>Returns the worst removal, with a line for each if there are more. Slots and Kibana have effects of their own.</summary>
+    public static IEnumerable<PlanEffect> OfRemovals(IEnumerable<Removal> removals)
+    {
+        var losses = removals.Where(removal => removal.Verb is not (Removal.OfSlot or "remove Kibana"))
+            .Where(removal => !removal.IsOfAccess || removal.Verb == Removal.OfEndedLogin);
+        return Removal.Lines(losses.OrderByDescending(removal => removal.IsCut)) switch
+        {
+            [] => [],
+            [var only] => [new(only)],
+            var lines => [new(lines[0], [.. lines])],
+        };
     }
 
     public static IEnumerable<PlanEffect> If(bool happens, string brief) => happens ? [new(brief)] : [];

@@ -5,6 +5,7 @@ using Quorum.Cluster;
 using Quorum.Cluster.Declarations;
 using Quorum.Foundation;
 using Quorum.Images;
+using Quorum.Infra;
 using Quorum.Pipeline;
 using Quorum.Provisioning;
 using Quorum.Provisioning.Plan;
@@ -42,7 +43,7 @@ internal sealed class PlannedCheckout(StageContext context)
         {
             Values = Declarations.Values,
             KibanaTag = Image.Kibana is null ? null : await Image.Kibana.TagAsync(cancellation),
-            Release = typeof(KeptPlan).Assembly.GetName().Version?.ToString(fieldCount: 3),
+            Release = QuorumRelease.Own,
             Commit = new Checkout(Settings.Root).Head(),
             Version = Settings.ElasticsearchVersion,
             Security = Settings.Security,

@@ -26,10 +26,10 @@ internal sealed record ProvisionInfraCommand(string? Confirm = null) : Command
         var restored = await new ParameterRepair(context, run.Progress).RunAsync(run.Cancellation);
 
         var guard = new SlotGuard(context);
-        var update = new StackUpdate(context, run.Progress);
+        var update = new StackUpdate(context, run.Progress) { IsOfADeployment = true };
         var result = await update.RunAsync(guard, new LeavingSlots(context).CheckAndKeepAsync, run.Cancellation);
         await guard.DeleteServicesAsync(run.Cancellation);
-        await removals.NoteIfAheadAsync(run.Cancellation);
+        await context.Deployed.NoteStackAsync(isDone: true, run.Cancellation);
 
         var cluster = new ProvisionedCluster(context, result.Outputs);
         var outcome = result.Outcome.With(await context.RequireAccountAsync(run.Progress, run.Cancellation));

@@ -1,5 +1,7 @@
 using Amazon.ECR.Model;
 using Quorum.Cluster;
+using Quorum.Cluster.History;
+using Quorum.Commands.Deploy.Consent;
 using Quorum.Features.Provisioning;
 using Quorum.Features.Stacks;
 using Quorum.Foundation;
@@ -31,6 +33,9 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
     /// <summary>The running slots that get a new task.</summary>
     public IReadOnlyList<SlotNote> Restarts { get; private init; } = [];
 
+    /// <summary>Says that a rollback stands, so that the nodes keep their configuration. It is null when none does.</summary>
+    public string? Held { get; private init; }
+
     /// <summary>
     /// Makes the preview. It only reads, as the smoke user, so that read-only rights are enough for a plan.
     /// </summary>
@@ -54,8 +59,22 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
     private static async Task<RollPreview> OfClusterAsync(
         StageContext context, ProvisionedCluster cluster, PushedImage image, CancellationToken cancellation)
     {
-        var (steps, refusal) = await new ShapeChange(context, cluster).PlanAsync(cancellation);
         var lives = await cluster.Certificates.ReadAsync(cancellation);
+        var content = PartContent.OfNodes(image.Tag, context.Settings.Infra.Slots);
+        if (StandingRollback.Against(content, await context.Deployed.ReadAsync(cancellation), context) is { } rollback)
+        {
+            var renews = lives is { AreNodesDue: true };
+            var present = cluster.Infra.Slots.Select(slot => slot.Name).ToHashSet();
+            var changesSlots = !present.SetEquals(context.Settings.Infra.Slots.Select(slot => slot.Name));
+            var lines = string.Concat((lives?.Planned(rolls: renews) ?? []).Prepend(rollback.Warning).Select(line => $"{line}\n"));
+            return new(lines, renews || lives is { IsCaDue: true }, cluster, lives?.Refusal() ?? rollback.Refusal(changesSlots))
+            {
+                Restarts = [.. SlotNote.Each(renews ? present : [], ForTheRenewal)],
+                Held = rollback.Warning,
+            };
+        }
+
+        var (steps, refusal) = await new ShapeChange(context, cluster).PlanAsync(cancellation);
         refusal ??= lives?.Refusal();
 
         var roll = await RestartsAsync(context, cluster, image, steps, lives?.NextRenewal, cancellation);
@@ -201,7 +220,7 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
 
         if (step.Kind != ReshapeKind.Remove) return step.Text;
 
-        var deleted = step.Slots.Select(DriftGuard.VolumeOf).Intersect(context.Settings.Provision.Allow).ToList();
+        var deleted = step.Slots.Select(DriftGuard.VolumeOf).Where(context.Settings.Consent.Allows).ToList();
         var volumes = deleted.Count > 0 ? $"delete {Words.List(deleted)}" : "keep the volumes";
         return $"{step.Text}; {volumes}";
     }

@@ -2,6 +2,7 @@ using Quorum.Clients.Aws;
 using Quorum.Clients.Internet;
 using Quorum.Cluster;
 using Quorum.Cluster.Declarations;
+using Quorum.Cluster.History;
 using Quorum.Commands.Deploy.Consent;
 using Quorum.Commands.Local;
 using Quorum.Elasticsearch;
@@ -30,13 +31,13 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
 
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {
-        var cluster = run.Results.Infra?.Cluster ?? throw RunResults.Skipped(Advice.ProvisionInfra);
+        var cluster = await run.ClusterAsync();
         var image = run.Results.Pushed ?? throw RunResults.Skipped(Advice.To("PushToEcr"));
         var declarations = new ClusterDeclarations(run.Context);
         var users = new OwnUsers(cluster, run.Progress);
         var snapshots = new UpgradeSnapshot(run.Context, cluster);
         var certificates = cluster.Renewal(run.Progress);
-        var removals = new RemovalGuard(run.Context, Confirm);
+        var removals = new RemovalGuard(run.Context, Confirm) { SkipsTheStack = run.Results.Infra is null };
         var held = new HeldRoll(run, cluster, declarations, removals);
 
         // Refuse what can be known before a slot is touched.
@@ -50,9 +51,12 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
         var data = await run.Context.Upgrade.RequireDataAsync(cluster, ClusterUse.Deploy, run.Cancellation);
 
         // Save the data before an upgrade, and roll.
-        var snapshot = await snapshots.TakeAsync(run.Progress, run.Cancellation);
+        var content = PartContent.OfNodes(image.Tag, cluster.Infra.Slots);
+        var rollback = StandingRollback.Against(content, await run.Context.Deployed.ReadAsync(run.Cancellation), run.Context);
+        var snapshot = rollback is null ? await snapshots.TakeAsync(run.Progress, run.Cancellation) : [];
         var renewed = await certificates.RenewWhatIsDueAsync(run.Settings.ClientsRestarted, run.Cancellation);
-        var (outcome, rolled) = await held.WatchAsync(RollAsync(run, cluster, image));
+        var rolling = rollback is null ? RollAsync(run, cluster, image, content) : HoldAsync(run, cluster, rollback);
+        var (outcome, rolled) = await held.WatchAsync(rolling);
         outcome = renewed.AddTo(outcome);
 
         // A new cluster gets its users and its nightly snapshots only now.
@@ -66,7 +70,6 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
         var after = await RemoveLeavingSlotsAsync(run, cluster);
         outcome = await AfterRollAsync(rolled, DeployKibanaAsync(run, after, image, outcome));
         outcome = await AdviseAsync(run, after, outcome);
-        await removals.NoteAsync(run.Cancellation);
 
         run.Results.Rolled = rolled with { After = after };
         return GoingBack(outcome, wayBack);
@@ -144,6 +147,24 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
         await declarations.RequireAsync(cluster, run.Cancellation);
     }
 
+    private async Task<StageRun<RolledCluster>> HoldAsync(CommandRun run, ProvisionedCluster cluster, StandingRollback rollback)
+    {
+        var (outcome, rolled) = await rollback.RollAsync(run, cluster, Name);
+        run.Results.Held = await run.Context.DeployedImages.SingleAsync(run.Cancellation);
+        return new(outcome.With(StageOutcome.Warning, rollback.Warning), rolled);
+    }
+
+    /// <param name="content">What the roll brings to the nodes, for the record.</param>
+    private async Task<StageRun<RolledCluster>> RollAsync(CommandRun run, ProvisionedCluster cluster, PushedImage image, string content)
+    {
+        await run.Context.Deployed.NoteTriedAsync(content, run.Cancellation);
+        var rolled = await RollAsync(run, cluster, image);
+
+        var record = await cluster.Site.Store.ReadRecordAsync(cluster.PresentGoal, run.Cancellation);
+        await run.Context.Deployed.NoteNodesAsync(content, record?.RollId, run.Cancellation);
+        return rolled;
+    }
+
     private async Task<StageRun<RolledCluster>> RollAsync(CommandRun run, ProvisionedCluster cluster, PushedImage image)
     {
         var roll = new ProvedRoll(run.Context, cluster);
@@ -181,6 +202,7 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
     {
         var kibana = cluster.Kibana;
         if (kibana is null || image.Kibana is null) return outcome;
+        if (run.Results.Held is { } held && held.Version != run.Settings.ElasticsearchVersion) return outcome;
 
         var task = KibanaTask.Of(image.Kibana.ByDigest, run.Settings);
         return outcome.WithKibana(await kibana.DeployAsync(task, run.Progress, run.Cancellation));

@@ -1,6 +1,5 @@
-using System.Security.Cryptography;
-using System.Text;
 using Quorum.Features.Provisioning;
+using Quorum.Foundation;
 using Quorum.Provisioning;
 using Quorum.Registry;
 using Quorum.Roll;
@@ -16,8 +15,6 @@ namespace Quorum.Commands.Deploy;
 /// <param name="tag">The tag of the image, which stands for its digest.</param>
 internal sealed class SlotRevisions(QuorumSettings settings, ResourceGraph graph, string tag)
 {
-    private const int HashLength = 16;
-
     private readonly InfraOutputs? _infra = StackSlots.Of(graph);
 
     public IReadOnlyList<SlotOutputs> Slots => _infra?.Slots ?? [];
@@ -32,7 +29,6 @@ internal sealed class SlotRevisions(QuorumSettings settings, ResourceGraph graph
 
         // A task of the embedded AWS mounts a folder of the checkout, and each checkout has another.
         var spec = new TaskDefinitionSpec(settings with { Root = "" }, _infra!, image, secrets);
-        var content = TaskDefinitionContent.Of(spec.For(slot, address: null));
-        return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(content)))[..HashLength];
+        return ShortHash.Of(TaskDefinitionContent.Of(spec.For(slot, address: null)));
     }
 }

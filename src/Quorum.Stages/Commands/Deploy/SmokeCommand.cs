@@ -33,7 +33,7 @@ internal record SmokeCommand(string Root, string? Since, bool WriteProbe) : Comm
     public override Task<StageOutcome> PreviewAsync(CommandRun run) => TestAndReportAsync(run, writes: false);
 
     /// <summary>Returns the digest of the image that must run, or null when any may.</summary>
-    protected virtual string? ExpectedDigest(CommandRun run) => run.Results.Pushed?.Digest;
+    protected virtual string? ExpectedDigest(CommandRun run) => (run.Results.Held?.Image ?? run.Results.Pushed)?.Digest;
 
     /// <summary>Returns an earlier result to compare with, or null.</summary>
     protected virtual SmokeResult? Earlier() => EarlierResult.OfSmoke(Root, Since);
@@ -44,7 +44,8 @@ internal record SmokeCommand(string Root, string? Since, bool WriteProbe) : Comm
         var earlier = Earlier();
         try
         {
-            if (TestsTheCheckout) return await TestAsync(run, cluster, run.Settings.ElasticsearchVersion, earlier, writes);
+            var wanted = run.Results.Held?.Version ?? run.Settings.ElasticsearchVersion;
+            if (TestsTheCheckout) return await TestAsync(run, cluster, wanted, earlier, writes);
 
             var look = new SmokeLook(run, (deployed, version) => TestAsync(run, deployed, version, earlier, writes));
             return await look.RunAsync(cluster);

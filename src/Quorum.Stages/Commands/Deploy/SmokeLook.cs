@@ -59,8 +59,12 @@ internal sealed class SmokeLook(CommandRun run, Func<ProvisionedCluster, string,
         return versions.MaxBy(ElasticsearchVersion.Parse) ?? run.Settings.ElasticsearchVersion;
     }
 
-    private KeyValuePair<string, string>[] Deployed() =>
-        run.Results.Standing is { } standing ? [new(Standing.Fact, standing.Text)] : [];
+    private KeyValuePair<string, string>[] Deployed() => run.Results.Standing switch
+    {
+        null => [],
+        { Rollback: { } rollback, Text: var text } => [new(Standing.Fact, text), new(StageOutcome.Warning, rollback)],
+        var standing => [new(Standing.Fact, standing.Text)],
+    };
 
     private async Task<KeyValuePair<string, string>[]> ReadRoomAndDriftAsync(ProvisionedCluster cluster)
     {

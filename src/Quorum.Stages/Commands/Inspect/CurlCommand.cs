@@ -1,5 +1,6 @@
 using System.Text;
 using Quorum.Clients.Aws;
+using Quorum.Clients.Changes;
 using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Secrets;
@@ -51,7 +52,7 @@ internal sealed record CurlCommand(
     private async Task<StageOutcome> WriteAsync(CommandRun run, ProvisionedCluster cluster, ClusterLogin? login)
     {
         // The remedy does not repeat the command, because that has the body, and a failure is kept in the report.
-        if (Confirm != run.Settings.ClusterName)
+        if (!run.Settings.Consent.Confirms(Confirm))
         {
             throw new StageException(
                 $"Nothing was sent: {Request} changes the cluster, and --confirm does not give its name.",
@@ -59,8 +60,7 @@ internal sealed record CurlCommand(
         }
 
         // The record comes first, so that a write whose answer is lost has one too. SSM keeps its time and its sender.
-        var record = $"{cluster.Infra.ParameterPath}/roll/curl";
-        await run.Context.Aws.Ssm.WriteAsync(record, Describe(login), overwrite: true, run.Cancellation);
+        await run.Context.Records.WriteAsync(RecordName.Curl, Describe(login), run.Cancellation);
 
         var answer = await new CurlClient(cluster).SendAsync(Request, login, run.Cancellation);
         run.Output.Print(Encoding.UTF8.GetString(answer.Bytes).TrimEnd());

@@ -22,10 +22,10 @@ internal sealed class GivingUp(CommandRun run, ElasticsearchClient client, MoveR
         var outcome = StageOutcome.Unchanged(Name, "no move is under way");
         if (OpenMove.Among(copies) is { } move)
         {
-            if (confirm != run.Settings.ClusterName)
+            if (!run.Settings.Consent.Confirms(confirm))
                 throw new StageException(
                     $"Nothing was changed. This {Outlook(move)}.",
-                    $"if you want that: {Advice.Again.With("--confirm", run.Settings.ClusterName)}");
+                    $"if you want that: {run.Settings.Consent.Confirming}");
 
             outcome = Deletes ? await DeleteAsync(move) : await KeepAsync(move, copies);
         }

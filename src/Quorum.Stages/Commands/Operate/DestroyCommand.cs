@@ -20,6 +20,8 @@ internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
 {
     public override Effect Effect => Effect.ChangesStack;
 
+    public override bool TakesAllow => true;
+
     private string[] Named => DeleteData?.Split('+', StringSplitOptions.RemoveEmptyEntries) ?? [];
 
     /// <exception cref="StageException">If it was not confirmed, nothing was deleted.</exception>
@@ -41,8 +43,7 @@ internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
         await NameForeignThingsAsync(run, stack.State.Graph);
         if (!IsConfirmed(plan, run.Settings.ClusterName, run.Output))
         {
-            var confirmed = Advice.Again.With("--confirm", run.Settings.ClusterName);
-            throw new StageException("Nothing was deleted: the cluster's name was not given.", confirmed);
+            throw new StageException("Nothing was deleted: the cluster's name was not given.", run.Settings.Consent.Confirming);
         }
 
         // The engine uses no client of ours, so the work is recorded here.
@@ -51,6 +52,7 @@ internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
         try
         {
             await run.Work.BeforeAsync(Change.Lasts);
+            await context.Deployed.NoteVolumesAsync(await context.DeployedImages.VersionsAsync(run.Cancellation), run.Cancellation);
             await new ClusterShutdown(context).RunAsync(run.Progress, run.Cancellation);
             await teardown.EmptyBucketsAsync(plan, run.Cancellation);
 
@@ -108,7 +110,7 @@ internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
         if (things.Count > 0) run.Output.Say("Quorum did not make these, and they go with the cluster:");
         foreach (var thing in things) run.Output.Say($"  {thing}");
 
-        await new NetworkGuests(aws.Ec2, stack).RequireNoneAsync(run.Settings.Provision.Allow, run.Cancellation);
+        await new NetworkGuests(aws.Ec2, stack).RequireNoneAsync(run.Settings.Consent, run.Cancellation);
     }
 
     /// <summary>

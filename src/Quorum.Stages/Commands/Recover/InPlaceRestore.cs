@@ -51,14 +51,14 @@ internal sealed class InPlaceRestore(RestoreSession session, MendSite site, Mend
     /// <exception cref="StageException">A shard would be given up, and the cluster's name was not given.</exception>
     public void RequireConfirmed(string? confirm)
     {
-        if (plan.Damaged.Count == 0 || confirm == site.ClusterName) return;
+        if (plan.Damaged.Count == 0 || session.Run.Settings.Consent.Confirms(confirm)) return;
 
         var shards = RestoreSelection.Listed(plan.Damaged.Select(index => $"{index}"));
         var refusing = plan.Damaged.Where(index => index.Stream is null).Select(index => index.Name).ToList();
         var stopped = refusing is [] ? "" : $", and the shippers of {RestoreSelection.Listed(refusing)} are stopped";
         throw new StageException(
             $"Nothing was changed: what {shards} got after the snapshot would be given up for good.",
-            $"if no volume has it any more{stopped}: {Advice.Again.With("--confirm", site.ClusterName)}");
+            $"if no volume has it any more{stopped}: {session.Run.Settings.Consent.Confirming}");
     }
 
     /// <inheritdoc cref="RestoreSession.AdoptRefillsAsync"/>

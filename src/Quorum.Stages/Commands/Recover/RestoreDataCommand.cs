@@ -68,7 +68,7 @@ internal sealed record RestoreDataCommand(
         async Task<StageOutcome> ConfirmedAsync(RestoreSession session, InPlaceRestore inPlace, RestorePlans? plans)
         {
             inPlace.RequireConfirmed(Confirm);
-            plans?.RequireConfirmed(Confirm, run.Settings.ClusterName);
+            plans?.RequireConfirmed(Confirm, run.Settings.Consent);
             await inPlace.AdoptRefillsAsync();
             if (plans is null) return await OnlyMendAsync(session, inPlace);
 

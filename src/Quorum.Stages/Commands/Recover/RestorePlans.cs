@@ -1,5 +1,6 @@
 using Quorum.Features.Snapshots.Choice;
 using Quorum.Foundation;
+using Quorum.Input.Settings;
 using Quorum.Snapshots;
 
 namespace Quorum.Commands.Recover;
@@ -24,13 +25,13 @@ internal sealed record RestorePlans(
     public override string ToString() => string.Join("; ", All);
 
     /// <exception cref="StageException">The restore cannot be taken back, and was not confirmed.</exception>
-    public void RequireConfirmed(string? confirm, string cluster)
+    public void RequireConfirmed(string? confirm, Consent consent)
     {
-        if (!State.NeedsConfirm || confirm == cluster) return;
+        if (!State.NeedsConfirm || consent.Confirms(confirm)) return;
 
         throw new StageException(
-            $"Nothing was changed: replacing {Words.List(First.Features)} cannot be taken back while {cluster} is red.",
-            $"if what the plan calls gone may go: {Advice.Again.With("--confirm", cluster)}");
+            $"Nothing was changed: replacing {Words.List(First.Features)} cannot be taken back while the cluster is red.",
+            $"if what the plan calls gone may go: {consent.Confirming}");
     }
 
     /// <summary>Fails a restore that has brought back everything else.</summary>

@@ -1,4 +1,5 @@
 using Quorum.Clients.Aws;
+using Quorum.Clients.Changes;
 using Quorum.Elasticsearch;
 using Quorum.Features.Snapshots.Choice;
 using Quorum.Features.Snapshots.Mending;
@@ -100,7 +101,7 @@ internal sealed class RestoreSession
             session.Keys = new(session.Client, run.Context.Clock.Now);
         }
 
-        session._stored = await ReadRecordsAsync(run, cluster);
+        session._stored = await ReadRecordsAsync(run);
         session.Record = session._stored?.Of(session.Key);
         session.Resumes = session.Record is not null || run.Work.Resumed is not null;
         return session;
@@ -111,7 +112,7 @@ internal sealed class RestoreSession
     {
         var cluster = await run.ClusterAsync();
         var uuid = await cluster.Site.Store.ReadBootstrappedAsync(run.Cancellation);
-        var records = await ReadRecordsAsync(run, cluster);
+        var records = await ReadRecordsAsync(run);
         return records?.Of($"{uuid} {request.Key}") is not null;
     }
 
@@ -198,12 +199,8 @@ internal sealed class RestoreSession
 
     public void Warn(string text) => Warnings.Add(new(StageOutcome.Warning, text));
 
-    private static async Task<RestoreRecord?> ReadRecordsAsync(CommandRun run, ProvisionedCluster cluster)
-    {
-        var name = RestoreRecord.NameIn(cluster.Infra.ParameterPath);
-        var stored = await run.Context.Aws.Ssm.FindAsync(name, run.Cancellation);
-        return RestoreRecord.Parse(stored?.Value);
-    }
+    private static async Task<RestoreRecord?> ReadRecordsAsync(CommandRun run) =>
+        RestoreRecord.Parse(await run.Context.Records.ReadAsync(RecordName.Restore, run.Cancellation));
 
     /// <returns>The name of the snapshot that has it, or null when none could be taken.</returns>
     private async Task<string?> SaveReplacedStateAsync()
@@ -221,9 +218,7 @@ internal sealed class RestoreSession
 
     private async Task WriteAsync(RestoreRecord? records)
     {
-        var name = RestoreRecord.NameIn(Cluster.Infra.ParameterPath);
-        var text = records?.ToString() ?? RestoreRecord.None;
-        await Run.Context.Aws.Ssm.WriteAsync(name, text, overwrite: true, Cancellation);
+        await Run.Context.Records.WriteAsync(RecordName.Restore, records?.ToString() ?? RestoreRecord.None, Cancellation);
         _stored = records;
     }
 }

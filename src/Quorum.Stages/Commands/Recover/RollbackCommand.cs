@@ -26,10 +26,7 @@ internal sealed record RollbackCommand(bool EcsAlone) : Command
         var isDown = EcsAlone && await cluster.WhyAwayAsync(run.Cancellation) is not null;
         if (!isDown) await new ShapeChange(run.Context, cluster).RequireFinishedAsync(run.Cancellation);
 
-        var goal = await GoalAsync(run, cluster, register: true);
-        var policy = PolicyOf(run) with { EcsAlone = EcsAlone, AutomaticRollback = false };
-        var roll = new ProvedRoll(run.Context, cluster);
-        var (outcome, rolled) = await roll.RunAsync(Name, goal, policy, run.Progress, run.Cancellation);
+        var (outcome, rolled) = await new TakingBack(run, cluster).RunAsync(Name, EcsAlone);
 
         run.Results.Rolled = rolled;
         if (outcome.Result == StageResult.Unchanged)
@@ -39,33 +36,25 @@ internal sealed record RollbackCommand(bool EcsAlone) : Command
                 .Advising("to go further back, revert the change in the repository and deploy it");
         }
 
-        return outcome with
-        {
-            Next = ["the next Deploy brings the rejected change back: revert it in the repository first"],
-        };
+        var next = (await run.Context.Deployed.ReadAsync(run.Cancellation)).Rejected is null
+            ? "the next Deploy brings the rejected change back: revert it in the repository first"
+            : "revert or correct the change in the repository: until then, a Deploy leaves the nodes as they are";
+        return outcome with { Next = [next] };
     }
 
     public override async Task<StageOutcome> PreviewAsync(CommandRun run)
     {
         var cluster = await run.ClusterAsync();
         await new ShapeChange(run.Context, cluster).RequireFinishedAsync(run.Cancellation);
-        var goal = await GoalAsync(run, cluster, register: false);
+        var back = new TakingBack(run, cluster);
+        var goal = await back.GoalAsync(register: false);
 
         // A preview looks only once, so copies that do not move now count as stuck.
         var seen = await cluster.ObserveAsync(goal, ClusterUse.Deploy, run.Cancellation);
         seen = seen with { Memory = seen.Memory with { StuckSince = DateTimeOffset.MinValue } };
 
-        var plan = Planner.PlanRoll(seen, goal, PolicyOf(run));
+        var plan = Planner.PlanRoll(seen, goal, back.Policy);
         var text = $"{plan}".TrimEnd();
         return plan.NothingToDo ? StageOutcome.Unchanged(Name, text) : StageOutcome.Planned(Name, text);
-    }
-
-    private static Policy PolicyOf(CommandRun run) => RollPolicies.For(run.Settings) with { TakesBack = true };
-
-    private static async Task<Goal> GoalAsync(CommandRun run, ProvisionedCluster cluster, bool register)
-    {
-        var earlier = await cluster.Site.EarlierGoalAsync(run.Cancellation);
-        await cluster.Renewal(run.Progress).RequireValidAsync(earlier, run.Cancellation);
-        return await cluster.Site.WithActiveRevisionsAsync(earlier, register, run.Cancellation);
     }
 }

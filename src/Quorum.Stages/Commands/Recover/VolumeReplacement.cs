@@ -52,7 +52,7 @@ internal sealed class VolumeReplacement(CommandRun run, ProvisionedCluster clust
         decision.RequireNoMember(seen, await nodes.ClusterOfAsync(present, slot, run.Cancellation));
         if (isConfirmed || decision.WhyItsDataMayBeNeeded(seen) is not { } why) return;
 
-        var confirmed = Advice.Again.With("--confirm", run.Settings.ClusterName);
+        var confirmed = run.Settings.Consent.Confirming;
         throw new StageException(
             $"{Slot} keeps its volume: {why}.",
             $"first try to repair the volume: {Advice.Docs("slot-lost")}\nto go on without its data, which is kept: {confirmed}");

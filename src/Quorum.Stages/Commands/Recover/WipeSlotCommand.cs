@@ -168,7 +168,7 @@ internal sealed record WipeSlotCommand(string? SlotToWipe, bool NewVolume = fals
     }
 
     private VolumeReplacement Replacement(CommandRun run, ProvisionedCluster cluster) =>
-        new(run, cluster, IndexIn(cluster.PresentGoal), isConfirmed: Confirm == run.Settings.ClusterName);
+        new(run, cluster, IndexIn(cluster.PresentGoal), isConfirmed: run.Settings.Consent.Confirms(Confirm));
 
     private int IndexIn(Goal goal)
     {

@@ -276,7 +276,8 @@ internal sealed partial class CallerWorkflows
         node is YamlMappingNode map && map.Children.TryGetValue(key, out var child) ? child : null;
 
     [GeneratedRegex(@"(?<repository>[\w.-]+/[\w.-]+)/\.github/workflows/"
-        + @"(?<workflow>deploy-environment|deploy-again|deploy-if-due|check-clusters|plan-change|refresh-pins)\.yml@(?<commit>[\w./-]+)")]
+        + @"(?<workflow>deploy-environment|deploy-again|deploy-if-due|check-clusters|make-way|plan-change|refresh-pins)"
+        + @"\.yml@(?<commit>[\w./-]+)")]
     private static partial Regex Reusable();
 
     [GeneratedRegex("^[0-9a-f]{40}$")]

@@ -36,25 +36,27 @@ internal static class Retention
     {
         if (!change.Acts || change.Wanted is null) return [];
 
-        var before = ValuesOf(change.Stored, present);
-        var after = ValuesOf(change.Wanted, future);
+        return Cuts(change.Id, change.Stored is null ? null : ValuesOf(change.Stored, present), ValuesOf(change.Wanted, future));
+    }
 
+    /// <param name="before">The definition's values by their paths, or null when it is new.</param>
+    /// <inheritdoc cref="Cuts(Change, IReadOnlyDictionary{Id, Definition}, IReadOnlyDictionary{Id, Definition})"/>
+    public static IEnumerable<string> Cuts(Id id, Dictionary<string, string>? before, Dictionary<string, string> after)
+    {
         // A new lifecycle policy deletes nothing until a template names it, and that template is judged.
-        if (change.Id.Kind == Kind.Ilm && (change.Stored is null || !Deletes(after))) return [];
-        if (change.Id.Kind == Kind.Ilm && !Deletes(before))
-            return [$"let {change.Id} delete indices after {after.GetValueOrDefault(DeleteAge, "0d")}"];
+        if (id.Kind == Kind.Ilm && (before is null || !Deletes(after))) return [];
+        if (id.Kind == Kind.Ilm && !Deletes(before!)) return [$"let {id} delete indices after {after.GetValueOrDefault(DeleteAge, "0d")}"];
 
         return
             from path in Limits.Keys.Append(PolicyName)
-            let old = before.GetValueOrDefault(path)
+            let old = before?.GetValueOrDefault(path)
             let next = after.GetValueOrDefault(path)
             where KeepsLess(path, old, next)
-            select $"shorten a retention of {change.Id}: {path} {old ?? "(none)"} → {next ?? "(none)"}";
+            select $"shorten a retention of {id}: {path} {old ?? "(none)"} → {next ?? "(none)"}";
     }
 
-    private static Dictionary<string, string> ValuesOf(Definition? definition, IReadOnlyDictionary<Id, Definition> all)
+    private static Dictionary<string, string> ValuesOf(Definition definition, IReadOnlyDictionary<Id, Definition> all)
     {
-        if (definition is null) return [];
         if (definition.Id.Kind == Kind.Setting)
             return JsonTree.Flat(new JsonObject { [definition.Id.Name] = definition.Body.DeepClone() });
 

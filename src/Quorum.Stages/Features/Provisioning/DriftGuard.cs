@@ -123,7 +123,7 @@ public static class DriftGuard
     private static string? Why(PlannedStep step) =>
         Bastion.Contains(step.Name) ? null : Guarded.GetValueOrDefault(step.Type) ?? Guarded.GetValueOrDefault(step.Name);
 
-    private static bool Destroys(OperationType operation) => operation is
+    internal static bool Destroys(OperationType operation) => operation is
         OperationType.Delete or OperationType.Replace or OperationType.CreateReplacement or OperationType.DeleteReplaced or
         OperationType.DiscardReplaced or OperationType.ReadDiscard or OperationType.RemovePendingReplace or
         // An unknown operation may be harmful.

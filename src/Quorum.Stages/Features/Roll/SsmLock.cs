@@ -1,8 +1,8 @@
 using System.Text.Json;
-using Amazon.SimpleSystemsManagement;
 using Amazon.SimpleSystemsManagement.Model;
-using Quorum.Clients.Aws;
+using Quorum.Clients.Changes;
 using Quorum.Clients.Local;
+using Quorum.Clients.Records;
 using Quorum.Rollout;
 using LockText = Quorum.Roll.RollRecordText.LockText;
 
@@ -13,7 +13,7 @@ namespace Quorum.Features.Roll;
 /// SSM has no compare-and-set, but it numbers a parameter's versions. So each write names the version that it has read,
 /// and counts only if it became the next one. Readers skip the others.
 /// </summary>
-internal sealed class SsmLock(IAmazonSimpleSystemsManagement ssm, string name)
+internal sealed class SsmLock(RecordStore records)
 {
     private const int Tries = 3;
 
@@ -52,16 +52,16 @@ internal sealed class SsmLock(IAmazonSimpleSystemsManagement ssm, string name)
             if (!allowed(held)) return new(false, held.Name, held.Heartbeat);
 
             var text = JsonSerializer.Serialize(next with { Follows = version }, RollJson.Default.LockText);
-            var written = await ssm.WriteAsync(name, text, overwrite: version > 0, cancellation);
+            var written = await records.WriteAsync(RecordName.Lock, text, cancellation, overwrite: version > 0);
             if (written == version + 1) return new(true, next.Name, next.Heartbeat);
         }
-        throw new TransientPortException($"ssm:PutParameter {name}: others keep writing it");
+        throw new TransientPortException($"ssm:PutParameter {records.ParameterOf(RecordName.Lock)}: others keep writing it");
     }
 
     /// <returns>The last write that counts, and the parameter's newest version: 0 when it does not exist.</returns>
     private async Task<(LockText Held, long Version)> ReadAsync(CancellationToken cancellation)
     {
-        var newest = await ssm.FindAsync(name, cancellation);
+        var newest = await records.FindAsync(RecordName.Lock, cancellation);
         var held = Parse(newest);
         var version = newest?.Version ?? 0;
 
@@ -69,7 +69,7 @@ internal sealed class SsmLock(IAmazonSimpleSystemsManagement ssm, string name)
         // until it expires.
         for (var before = version - 1; before > 0 && held.Follows != 0 && held.Follows != before; before--)
         {
-            var earlier = await ssm.FindAsync($"{name}:{before}", cancellation);
+            var earlier = await records.FindAsync($"{RecordName.Lock}:{before}", cancellation);
             if (earlier is null) break;
 
             held = Parse(earlier);
@@ -77,20 +77,8 @@ internal sealed class SsmLock(IAmazonSimpleSystemsManagement ssm, string name)
         return (held, version);
     }
 
-    private static LockText Parse(Parameter? parameter)
-    {
-        if (parameter is null) return Free;
-
-        try
-        {
-            return JsonSerializer.Deserialize(parameter.Value, RollJson.Default.LockText) ?? Free;
-        }
-        catch (JsonException)
-        {
-            // An incomplete lock belongs to nobody.
-            return Free;
-        }
-    }
+    // An incomplete lock belongs to nobody.
+    private static LockText Parse(Parameter? parameter) => RecordStore.Parse<LockText>(parameter?.Value, RollJson.Default.Options) ?? Free;
 
     private static LockText HeldBy(LockOwner owner, DateTimeOffset now) =>
         new(owner.Name, owner.Token, now, Processes.Place, Environment.ProcessId);

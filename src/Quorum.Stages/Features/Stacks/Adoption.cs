@@ -7,8 +7,8 @@ using Quorum.Provisioning;
 namespace Quorum.Features.Stacks;
 
 /// <summary>Decides what becomes of each create whose end is unknown. It only reads.</summary>
-/// <param name="allowed">A person drops a create about which Quorum is unsure with <c>forget-NAME</c>.</param>
-internal sealed class Adoption(Func<GraphResource, Task<Found>> find, IReadOnlyCollection<string> allowed)
+/// <param name="allows">A person drops a create about which Quorum is unsure with <c>forget-NAME</c>.</param>
+internal sealed class Adoption(Func<GraphResource, Task<Found>> find, Func<string, bool> allows)
 {
     /// <returns>The resources to adopt, each with its id. The other creates never happened.</returns>
     /// <exception cref="StageException">It cannot be told for some of them. All are named.</exception>
@@ -16,7 +16,7 @@ internal sealed class Adoption(Func<GraphResource, Task<Found>> find, IReadOnlyC
     {
         var adopted = new List<GraphResource>();
         var doubts = new List<(GraphResource Resource, string Why)>();
-        foreach (var resource in state.PendingCreates.Where(each => !allowed.Contains(Consent(each))))
+        foreach (var resource in state.PendingCreates.Where(each => !allows(Consent(each))))
         {
             var found = await AwsFailures.Explain(
                 "AWS could not be asked what an interrupted update has made", "those to list it", () => find(resource));

@@ -38,6 +38,9 @@ public sealed class ProvisionStage(
 
     internal WholeWithout IsWholeWithout { get; init; } = (_, _) => Task.FromResult(false);
 
+    /// <summary>Returns the release that has last updated the stack, as far as Quorum's own record knows.</summary>
+    internal Func<CancellationToken, Task<string?>>? RecordedRelease { get; init; }
+
     private StackAccess Access => new(clock ?? SystemClock.Instance, handler, Clients);
 
     /// <exception cref="StageException">A guard stopped the plan, or provisioning failed.</exception>
@@ -208,6 +211,7 @@ public sealed class ProvisionStage(
         // A loss is told at once, because a guard or a failure may end the run, and the next one may not see it any more.
         var madeAgain = plan.Creates.Select(create => stack.Log.Gone.GetValueOrDefault(create.Urn)).OfType<GraphResource>();
         var losses = await LostData.DescribeAsync([.. madeAgain], IsWholeWithout, cancellation);
+        if (await WasTakenBackAsync(stack, cancellation)) losses.Add(stack.Log.BlameAnOlderRelease(plan));
         foreach (var loss in losses) stack.Log.Tell("warning", loss);
 
         if (check is not null) await check(plan.Steps, cancellation);
@@ -216,10 +220,19 @@ public sealed class ProvisionStage(
         return plan with { Warnings = losses };
     }
 
+    private async Task<bool> WasTakenBackAsync(ClusterStack stack, CancellationToken cancellation)
+    {
+        var graph = stack.State.Graph;
+        if (RecordedRelease is null || StackSlots.ClusterOf(graph) is null) return false;
+
+        return !graph.Outputs.TryGetProperty(QuorumRelease.Output, out _) && await RecordedRelease(cancellation) is not null;
+    }
+
     /// <summary>Asks the guards that need nothing but the plan.</summary>
     internal static void RequireAllowed(StackPlan plan, QuorumSettings settings)
     {
-        var allowed = settings.Provision.Allow;
+        var destroyed = plan.Steps.Where(step => DriftGuard.Destroys(step.Operation)).Concat(plan.Blocked);
+        var allowed = destroyed.Select(step => step.Name).Where(settings.Consent.Allows).ToList();
         FixedOptions.RequirePathToStay(plan.Steps);
         DriftGuard.Require(plan.Steps, allowed);
         if (settings.Provision.AsDeployRole) DriftGuard.RequireNothingByHand(plan.Steps, settings.Profile);
@@ -228,7 +241,7 @@ public sealed class ProvisionStage(
         if (unnamed.Count > 0)
             throw new StageException(
                 $"The plan was stopped before anything changed. It would destroy what is protected: {Words.List(unnamed)}.",
-                $"if you mean it: {Advice.Again.With("--allow", string.Join('+', allowed.Concat(unnamed)))}");
+                $"if you mean it: {settings.Consent.Allowing(unnamed)}");
     }
 
     private async Task<EmbeddedAccount.Report?> LocalReportAsync(QuorumSettings settings, CancellationToken cancellation)

@@ -52,9 +52,8 @@ internal sealed class SlotVolumes(Func<IAmazonEC2> ec2, QuorumSettings settings,
     /// <summary>Such a node has its former id, so the cluster trusts its copies where it has no others.</summary>
     private async Task RequireConsentToOldDataAsync(List<Candidate> candidates, CancellationToken cancellation)
     {
-        var allowed = settings.Provision.Allow;
         var restored = candidates.FindAll(each => each.Snapshot is not null);
-        var unasked = restored.FindAll(each => !allowed.Contains(each.Consent));
+        var unasked = restored.FindAll(each => !settings.Consent.AllowsThisRun(each.Consent));
         if (unasked.Count == 0 || await isWholeWithout(restored.ConvertAll(each => each.Slot), cancellation)) return;
 
         var lines = "";
@@ -64,12 +63,11 @@ internal sealed class SlotVolumes(Func<IAmazonEC2> ec2, QuorumSettings settings,
             lines += $"{Environment.NewLine}  {each.Slot}: {each.Volumes[0].VolumeId} has the data of {taken}, from {each.Snapshot}";
         }
 
-        var consent = string.Join('+', allowed.Concat(unasked.Select(each => each.Consent)));
         throw new StageException(
             "No volume was adopted. The other nodes do not show a master and every primary, "
                 + $"so what was written after this EBS snapshot may be lost:{lines}",
             $"if the other slots can come back, bring them back first: {Advice.Status}\n"
-                + $"to go on with the data of that time: {Advice.Again.With("--allow", consent)}");
+                + $"to go on with the data of that time: {settings.Consent.Allowing(unasked.Select(each => each.Consent))}");
     }
 
     // A snapshot may have been deleted since.

@@ -10,6 +10,8 @@ internal sealed class StackLog(IProgress<StageProgress> progress)
 {
     private const string Create = "create", Update = "update";
 
+    private bool _restores;
+
     /// <summary>The URNs that this run has adopted.</summary>
     public HashSet<string> Adopted { get; } = [];
 
@@ -28,6 +30,16 @@ internal sealed class StackLog(IProgress<StageProgress> progress)
     {
         foreach (var resource in resources.Where(each => Gone.TryAdd(each.Urn, each)))
             Tell(resource.Name, "is gone", $"the account no longer has the {KindOf(resource.Type)} {resource.Id}");
+    }
+
+    /// <summary>From now on the plan's creates and updates are named too, because they bring back what was taken.</summary>
+    /// <returns>The warning for that.</returns>
+    public string BlameAnOlderRelease(StackPlan plan)
+    {
+        _restores = true;
+        var resources = Words.Count(plan.Steps.DistinctBy(step => step.Urn).Count(), "resource");
+        return $"a release of Quorum before 1.3.0 has deployed since the last run, and took the stack back. {resources} differ now. "
+            + $"Whoever ran it must get this commit, or run {Advice.To("Update")}";
     }
 
     /// <param name="tense">Either "will" or "would".</param>
@@ -52,6 +64,7 @@ internal sealed class StackLog(IProgress<StageProgress> progress)
         OperationType.Import => "adopt",
         OperationType.DeleteReplaced => plan.Steps.Contains(step with { Operation = OperationType.Replace }) ? null : "delete",
         OperationType.Create when Gone.ContainsKey(step.Urn) => "make again",
+        OperationType.Create or OperationType.Update when _restores => "restore",
         OperationType.Update when plan.Drifted.Contains(step.Urn) => "repair",
         _ => $"{step.Operation}".ToLowerInvariant(),
     };

@@ -3,6 +3,7 @@ using Amazon.SimpleSystemsManagement;
 using Quorum.Clients.Aws;
 using Quorum.Clients.Changes;
 using Quorum.Clients.Local;
+using Quorum.Clients.Records;
 using Quorum.Foundation;
 using Quorum.Provisioning;
 using Quorum.Settings;
@@ -16,28 +17,25 @@ internal sealed record StackRecord(StackHome? Home, IReadOnlyList<EngineRun> Run
 {
     public static StackRecord None { get; } = new(null, []);
 
-    public static string ParameterOf(QuorumSettings settings) => settings.ParameterPath + AwsChanges.StackParameter;
+    public static string ParameterOf(QuorumSettings settings) => settings.ParameterPath + RecordName.Stack;
 
     public static async Task<StackRecord> ReadAsync(
         IAmazonSimpleSystemsManagement ssm, QuorumSettings settings, CancellationToken cancellation)
     {
         var stored = await AwsFailures.Explain(
-            "The record of the stack could not be read", "ssm:GetParameter", () => ssm.FindAsync(ParameterOf(settings), cancellation));
-        try
-        {
-            return JsonSerializer.Deserialize<StackRecord>(stored?.Value ?? "null", JsonFormats.Strict) ?? None;
-        }
-        catch (JsonException)
-        {
-            // Without a record, the guard goes by the account alone, and no lock counts as ours.
-            return None;
-        }
+            "The record of the stack could not be read",
+            "ssm:GetParameter",
+            () => new RecordStore(ssm, settings.ParameterPath).ReadAsync(RecordName.Stack, cancellation));
+
+        // Without a record, the guard goes by the account alone, and no lock counts as ours.
+        return RecordStore.Parse<StackRecord>(stored, JsonFormats.Strict) ?? None;
     }
 
     public Task WriteAsync(IAmazonSimpleSystemsManagement ssm, QuorumSettings settings) => AwsFailures.Explain(
         "The record of the stack could not be written",
         "ssm:PutParameter",
-        () => ssm.WriteAsync(ParameterOf(settings), JsonSerializer.Serialize(this, JsonFormats.Strict), overwrite: true, default));
+        () => new RecordStore(ssm, settings.ParameterPath)
+            .WriteAsync(RecordName.Stack, JsonSerializer.Serialize(this, JsonFormats.Strict), CancellationToken.None));
 }
 
 /// <summary>Where a stack's state is.</summary>

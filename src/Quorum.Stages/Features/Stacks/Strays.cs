@@ -17,7 +17,7 @@ internal sealed class Strays(ClusterStack stack, CancellationToken cancellation)
 
     /// <inheritdoc cref="Adoption.DecideAsync"/>
     public Task<List<GraphResource>> DecideAsync() =>
-        new Adoption(_lookup.FindAsync, stack.Settings.Provision.Allow).DecideAsync(stack.State);
+        new Adoption(_lookup.FindAsync, stack.Settings.Consent.Allows).DecideAsync(stack.State);
 
     /// <summary>Adopts or drops each pending create.</summary>
     /// <returns>The resources whose names somebody else has taken.</returns>

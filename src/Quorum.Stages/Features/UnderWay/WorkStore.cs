@@ -1,6 +1,6 @@
 using Amazon.SimpleSystemsManagement;
-using Quorum.Clients.Aws;
 using Quorum.Clients.Changes;
+using Quorum.Clients.Records;
 
 namespace Quorum.Features.UnderWay;
 
@@ -10,21 +10,17 @@ namespace Quorum.Features.UnderWay;
 /// </summary>
 internal sealed class WorkStore(IAmazonSimpleSystemsManagement ssm, string path)
 {
-    public string Parameter { get; } = path + AwsChanges.RecordParameter;
+    private readonly RecordStore _records = new(ssm, path);
+
+    public string Parameter => _records.ParameterOf(RecordName.UnderWay);
 
     /// <returns>The unfinished works with the newest first, or null when the parameter holds something else.</returns>
-    public async Task<IReadOnlyList<WorkRecord>?> ReadAsync(CancellationToken cancellation)
-    {
-        var stored = await ssm.FindAsync(Parameter, cancellation);
-        return stored is null ? [] : WorkText.Read(stored.Value);
-    }
+    public async Task<IReadOnlyList<WorkRecord>?> ReadAsync(CancellationToken cancellation) =>
+        await _records.ReadAsync(RecordName.UnderWay, cancellation) is { } text ? WorkText.Read(text) : [];
 
     /// <summary>Writes an empty list too, because SSM gives the name of a deleted parameter out only later.</summary>
     public Task WriteAsync(IReadOnlyList<WorkRecord> works) =>
-        ssm.WriteAsync(Parameter, WorkText.Write(works), overwrite: true, CancellationToken.None);
+        _records.WriteAsync(RecordName.UnderWay, WorkText.Write(works), CancellationToken.None);
 
-    public Task DeleteAsync() => AwsFailures.Classify(
-        $"ssm:DeleteParameter {Parameter}",
-        () => ssm.DeleteIfPresentAsync(Parameter, CancellationToken.None),
-        CancellationToken.None);
+    public Task DeleteAsync() => _records.DeleteAsync(RecordName.UnderWay, CancellationToken.None);
 }

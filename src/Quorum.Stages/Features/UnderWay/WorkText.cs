@@ -1,5 +1,6 @@
 using System.Text.Encodings.Web;
 using System.Text.Json;
+using Quorum.Clients.Records;
 using Quorum.Foundation;
 
 namespace Quorum.Features.UnderWay;
@@ -7,9 +8,6 @@ namespace Quorum.Features.UnderWay;
 /// <summary>The record of what is under way as a JSON list, with the newest work first.</summary>
 internal static class WorkText
 {
-    /// <summary>A standard SSM parameter holds this many bytes.</summary>
-    public const int MostBytes = 4096;
-
     private static readonly JsonSerializerOptions Format =
         new(JsonFormats.Strict) { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
@@ -20,18 +18,8 @@ internal static class WorkText
         JsonSerializer.Serialize(works, Format).Replace("{{", @"{\u007B", StringComparison.Ordinal);
 
     /// <returns>Null when the text is no such record.</returns>
-    public static IReadOnlyList<WorkRecord>? Read(string text)
-    {
-        try
-        {
-            var works = JsonSerializer.Deserialize<WorkRecord[]>(text, Format);
-            return works is not null && works.All(IsWhole) ? works : null;
-        }
-        catch (JsonException)
-        {
-            return null;
-        }
-    }
+    public static IReadOnlyList<WorkRecord>? Read(string text) =>
+        RecordStore.Parse<WorkRecord[]>(text, Format) is { } works && works.All(IsWhole) ? works : null;
 
     /// <summary>
     /// Returns as much as a parameter holds. The longest options are left out first, and then the oldest works.
@@ -39,11 +27,11 @@ internal static class WorkText
     public static IReadOnlyList<WorkRecord> Fit(IReadOnlyList<WorkRecord> works)
     {
         var kept = works.ToList();
-        while (BytesOf(kept) > MostBytes)
+        while (!RecordStore.Fits(Write(kept)))
         {
             var longest = kept.MaxBy(work => BytesOf([work]))!;
             var shortened = longest with { Options = null, Settings = [] };
-            var savesMuch = BytesOf([longest]) - BytesOf([shortened]) > MostBytes / 8;
+            var savesMuch = BytesOf([longest]) - BytesOf([shortened]) > RecordStore.MostBytes / 8;
             if (savesMuch) kept[kept.IndexOf(longest)] = shortened;
             else kept.RemoveAt(kept.Count - 1);
         }

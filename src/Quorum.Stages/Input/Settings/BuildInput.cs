@@ -20,6 +20,9 @@ public sealed record BuildInput(
     /// <summary>The command line has <c>--help all</c>.</summary>
     public bool WantsAllHelp { get; init; }
 
+    /// <summary>Reads the same command line and variables again, with other parameter files.</summary>
+    internal Func<Func<string, string?>, BuildInput>? WithFiles { get; init; }
+
     public string Profile => Items(BuildShape.Profile) is [.., var last] ? last : "local";
 
     public IEnumerable<GivenValue> Of(string name) => Values.Where(value => value.Parameter.Name == name);

@@ -33,6 +33,7 @@ public static class InputReader
         return new(root ?? sources.WorkingFolder, values, environment.Others(), problems)
         {
             WantsAllHelp = commandLine.WantsAllHelp,
+            WithFiles = readFile => Read(build, sources with { ReadFile = readFile }),
         };
 
         GivenValue? Given(string name) => values.Find(value => value.Parameter.Name == name);

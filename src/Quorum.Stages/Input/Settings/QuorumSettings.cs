@@ -184,6 +184,11 @@ public sealed record QuorumSettings
     [Setting(Carry.Never)]
     public IReadOnlyList<string> AllowVersions { get; init; } = [];
 
+    /// <summary>Null for settings that a program has made.</summary>
+    internal SettingsOrigin? Origin { get; init; }
+
+    internal Consent Consent => new(this);
+
     /// <summary>
     /// Largest number of slots that a roll stops at once; null leaves it to the rules. Not a parameter: only tests on real nodes use it.
     /// </summary>

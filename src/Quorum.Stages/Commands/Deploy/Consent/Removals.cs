@@ -4,45 +4,45 @@ using Quorum.Elasticsearch;
 using Quorum.Features.Declarations;
 using Quorum.Features.Provisioning;
 using Quorum.Foundation;
+using Quorum.Infra;
 using Quorum.Pipeline;
 using Quorum.Provisioning;
 using Quorum.Secrets;
 
 namespace Quorum.Commands.Deploy.Consent;
 
-/// <summary>Lists what a deployment would take away from the cluster, one line for each kind. It only reads.</summary>
+/// <summary>Finds what a deployment would take away from the cluster, and which ended access it would give back. It only reads.</summary>
 internal sealed class Removals(StageContext context)
 {
-    private const int Shown = 10;
-
-    public async Task<List<string>> OfInfraAsync(CancellationToken cancellation)
+    public static List<Removal> OfStack(ResourceGraph stack, InfraConfig wanted)
     {
-        var stack = await context.Provisioning().ReadAsync(context.Settings, cancellation);
-        var present = StackSlots.ClusterOf(stack.Graph);
+        var present = StackSlots.ClusterOf(stack);
         if (present is null) return [];
 
-        var wanted = context.Settings.Infra;
-        var slots = present.Slots.Select(slot => slot.Name).Except(wanted.Slots.Select(slot => slot.Name)).ToList();
+        var slots = present.Slots.Select(slot => slot.Name).Except(wanted.Slots.Select(slot => slot.Name));
+        var removals = slots.Select(slot => new Removal(Removal.OfSlot, slot)).ToList();
+        if (present.Kibana is not null && !wanted.Kibana) removals.Add(new("remove Kibana"));
+        else if (present.Kibana?.LosesAddressBy(wanted) == true) removals.Add(new("remove Kibana's address"));
+        if (present.LoadBalancerDnsName is not null && !wanted.LoadBalancer) removals.Add(new("remove the load balancer"));
 
-        var lines = new List<string>();
-        if (slots.Count > 0) lines.Add($"remove {Words.Count(slots.Count, "slot")}: {Words.List(slots, Shown)}");
-        if (present.Kibana is not null && !wanted.Kibana) lines.Add("remove Kibana");
-        else if (present.Kibana?.LosesAddressBy(wanted) == true) lines.Add("remove Kibana's address");
-        if (present.LoadBalancerDnsName is not null && !wanted.LoadBalancer) lines.Add("remove the load balancer");
-
-        lines.AddRange(Cut("the logs", LogDays(stack.Graph), wanted.LogRetentionDays));
-        lines.AddRange(Cut("deleted files of snapshots", VersionDays(stack.Graph), wanted.SnapshotVersionDays));
-        return lines;
+        return
+        [
+            .. removals,
+            .. Cut("the logs", stack.OfType(AwsTypes.LogGroup).Max(group => group.Number("retentionInDays")), wanted.LogRetentionDays),
+            .. Cut("deleted files of snapshots", VersionDays(stack), wanted.SnapshotVersionDays),
+            .. OfNetworks(stack, wanted),
+        ];
     }
 
     /// <param name="cluster">Null for the cluster that is provisioned.</param>
     /// <returns>Null when the cluster cannot be asked now.</returns>
-    public async Task<List<string>?> OfDefinitionsAsync(ProvisionedCluster? cluster, CancellationToken cancellation)
+    public async Task<List<Removal>?> OfDefinitionsAsync(ProvisionedCluster? cluster, CancellationToken cancellation)
     {
         try
         {
+            if (await context.Store.ReadBootstrappedAsync(cancellation) is null) return [];
+
             cluster ??= await context.ReadClusterAsync(cancellation);
-            if (!await cluster.HasFormedAsync(cancellation)) return [];
             if (await cluster.WhyAwayAsync(ClusterUse.Smoke, cancellation) is not null) return null;
 
             var declared = ClusterDeclarations.Read(context.Settings);
@@ -50,14 +50,17 @@ internal sealed class Removals(StageContext context)
             if (content is null) return [];
 
             var set = ChangeSet.Between(content, declared, ProfileNames.Of(context.Settings));
-            var changes = set.Changes;
-            return
-            [
-                .. Line("disable", changes, change => change.Verb == Verb.Disable),
-                .. Line("remove", changes, change => change.Verb == Verb.Remove),
-                .. Line("end the API key of", changes, EndsAKey),
-                .. changes.SelectMany(change => Retention.Cuts(change, set.Before, set.After)),
-            ];
+            return [.. set.Changes.SelectMany(change => Of(change, set).Select(removal => removal with { IsDeclaredBy = Test(change) }))];
+
+            // The receipt has the hash of the file that was deployed. Without one, the definition was not declared then.
+            Func<IReadOnlyList<Definition>, bool> Test(Change change) => files =>
+            {
+                var file = files.FirstOrDefault(each => each.Id == change.Id);
+                var wasDeclared = change is { Stored.IsDisabled: false, Receipt.Declared: not Receipt.NoFile };
+                if (file is null || !wasDeclared) return file is null && !wasDeclared;
+
+                return DeclaredUsers.WithKeptRights(file, content).Hash == change.Receipt!.Declared;
+            };
         }
         catch (Exception unread) when (unread is ElasticsearchException or StageException)
         {
@@ -65,11 +68,46 @@ internal sealed class Removals(StageContext context)
         }
     }
 
-    private static bool EndsAKey(Change change) =>
-        change.Verb == Verb.Update && DeclaredUsers.HasKey(change.Stored) && !DeclaredUsers.HasKey(change.Wanted);
+    private static IEnumerable<Removal> Of(Change change, ChangeSet set)
+    {
+        var name = $"{change.Id}";
+        var isOfAccess = change.Id.Kind == Kind.User || change.Id.Kind == Kind.Role;
+        var hasOtherFile = change.Receipt is { Stored: not Receipt.Pending } receipt && receipt.Declared != change.Wanted?.Hash;
+        Removal? removal = change.Verb switch
+        {
+            Verb.Disable => new("disable", name),
+            Verb.Remove => new("remove", name),
+            Verb.Enable => new(Removal.OfEndedLogin, name) { IsOfAccess = true },
+            Verb.Update when DeclaredUsers.HasKey(change.Stored) && !DeclaredUsers.HasKey(change.Wanted) => new("end the API key of", name),
+            Verb.Update when isOfAccess && hasOtherFile => new("change the rights of", name) { IsOfAccess = true },
+            _ => null,
+        };
+        var cuts = Retention.Cuts(change, set.Before, set.After).Select(cut => new Removal(cut) { IsCut = true });
+        return removal is null ? cuts : cuts.Prepend(removal);
+    }
 
-    private static int? LogDays(ResourceGraph stack) =>
-        stack.OfType("aws:cloudwatch/logGroup:LogGroup").Max(group => group.Number("retentionInDays"));
+    /// <summary>The rules of the interface endpoints follow the VPC, and those of a load balancer that goes are not told again.</summary>
+    private static IEnumerable<Removal> OfNetworks(ResourceGraph stack, InfraConfig wanted)
+    {
+        (string Rules, bool Stay, IReadOnlyList<string> Blocks)[] kinds =
+        [
+            ("clients-", wanted.LoadBalancer, wanted.ClientCidrs),
+            ("kibana-", wanted.KibanaCertificate != "" && wanted.Kibana, wanted.KibanaCidrs),
+            ("bastion-ssh", wanted.Bastion, wanted.BastionSshCidr == "" ? [] : [wanted.BastionSshCidr]),
+        ];
+        var staying = Array.FindAll(kinds, kind => kind.Stay);
+        var present = stack.OfType(AwsTypes.IngressRule)
+            .Where(rule => staying.Any(kind => rule.Name.StartsWith(kind.Rules, StringComparison.Ordinal)))
+            .Select(rule => rule.Text("cidrIpv4"))
+            .OfType<string>()
+            .ToList();
+        var declared = staying.SelectMany(kind => kind.Blocks).ToList();
+        return
+        [
+            .. present.Except(declared).Select(block => new Removal("shut out", block) { IsOfAccess = true }),
+            .. declared.Except(present).Select(block => new Removal("let in", block) { IsOfAccess = true }),
+        ];
+    }
 
     private static int? VersionDays(ResourceGraph stack)
     {
@@ -82,12 +120,6 @@ internal sealed class Removals(StageContext context)
         return days.Max();
     }
 
-    private static string[] Cut(string what, int? present, int wanted) =>
-        wanted < present ? [$"shorten the retention of {what}: {present} → {Words.Count(wanted, "day")}"] : [];
-
-    private static string[] Line(string word, IReadOnlyList<Change> changes, Func<Change, bool> counts)
-    {
-        var names = changes.Where(counts).Select(change => $"{change.Id}").ToList();
-        return names.Count == 0 ? [] : [$"{word} {Words.List(names, Shown)}"];
-    }
+    private static Removal[] Cut(string what, int? present, int wanted) =>
+        wanted < present ? [new($"shorten the retention of {what}: {present} → {Words.Count(wanted, "day")}") { IsCut = true }] : [];
 }

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Quorum.Clients.Elasticsearch;
+using Quorum.Clients.Records;
 using Quorum.Features.Snapshots.Restore;
 
 namespace Quorum.Features.Snapshots.Mending;
@@ -19,18 +20,9 @@ internal sealed record MendRecord(string Cluster, IReadOnlyList<OpenMend> Open)
     /// <summary>Returns an empty record for a text that is none, or that belongs to another cluster.</summary>
     public static MendRecord Parse(string? text, string cluster)
     {
-        if (text is null or RestoreRecord.None) return new(cluster, []);
-
-        try
-        {
-            var record = JsonSerializer.Deserialize<MendRecord>(text, Strict);
-            var isOurs = record?.Cluster == cluster && record.Open.All(mend => mend is not null);
-            return isOurs ? record! : new(cluster, []);
-        }
-        catch (JsonException)
-        {
-            return new(cluster, []);
-        }
+        var record = RecordStore.Parse<MendRecord>(text, Strict);
+        var isOurs = record?.Cluster == cluster && record.Open.All(mend => mend is not null);
+        return isOurs ? record! : new(cluster, []);
     }
 
     public OpenMend? Of(string index) => Open.FirstOrDefault(mend => mend.Index == index);

@@ -1,5 +1,6 @@
 using Amazon.SimpleSystemsManagement;
-using Quorum.Clients.Aws;
+using Quorum.Clients.Changes;
+using Quorum.Clients.Records;
 using Quorum.Features.Snapshots.Restore;
 
 namespace Quorum.Features.Snapshots.Mending;
@@ -10,20 +11,17 @@ namespace Quorum.Features.Snapshots.Mending;
 /// </summary>
 internal sealed class MendStore(IAmazonSimpleSystemsManagement ssm, string parameterPath, string clusterUuid)
 {
+    private readonly RecordStore _records = new(ssm, parameterPath);
     private bool _hasRefills;
 
     public MendRecord Record { get; private set; } = new(clusterUuid, []);
 
-    private string Name => $"{parameterPath}/roll/mend";
-
     /// <param name="hasIndex">Says whether the cluster has an index of that name.</param>
     public async Task<MendRecord> ReadAsync(Func<string, bool> hasIndex, CancellationToken cancellation)
     {
-        var stored = await ssm.FindAsync(Name, cancellation);
-        Record = MendRecord.Parse(stored?.Value, clusterUuid);
+        Record = MendRecord.Parse(await _records.ReadAsync(RecordName.Mend, cancellation), clusterUuid);
 
-        var storedRestore = await ssm.FindAsync(RestoreRecord.NameIn(parameterPath), cancellation);
-        var restore = RestoreRecord.Parse(storedRestore?.Value);
+        var restore = RestoreRecord.Parse(await _records.ReadAsync(RecordName.Restore, cancellation));
         var isOurs = restore?.Request?.StartsWith(clusterUuid, StringComparison.Ordinal) == true;
         if (!isOurs || restore is not { Refilling.Count: > 0 }) return Record;
 
@@ -53,7 +51,7 @@ internal sealed class MendStore(IAmazonSimpleSystemsManagement ssm, string param
 
     private async Task WriteAsync(MendRecord record, CancellationToken cancellation)
     {
-        await ssm.WriteAsync(Name, $"{record}", overwrite: true, cancellation);
+        await _records.WriteAsync(RecordName.Mend, $"{record}", cancellation);
         Record = record;
     }
 }

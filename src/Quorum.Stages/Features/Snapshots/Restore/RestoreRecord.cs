@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Quorum.Clients.Records;
 using Quorum.Elasticsearch;
 using Quorum.Snapshots;
 
@@ -20,8 +21,6 @@ internal sealed record RestoreRecord(
     /// once.
     /// </summary>
     public const string None = "none";
-
-    private const int MostCharacters = 4096;
 
     private static readonly string[] Placing =
     [
@@ -63,8 +62,6 @@ internal sealed record RestoreRecord(
     public bool HasAliasesOf(string snapshot, IEnumerable<string> order) =>
         SnapshotsUntil is null || order.SkipWhile(each => each != snapshot).Any(WithAliases.Contains);
 
-    public static string NameIn(string parameterPath) => $"{parameterPath}/roll/restore";
-
     /// <summary>
     /// Returns true when a feature has lost an index, although this restore had visibly brought it back.
     /// </summary>
@@ -104,7 +101,7 @@ internal sealed record RestoreRecord(
     }
 
     // The text is ASCII, so each character is one byte.
-    private bool Fits() => $"{this}".Length <= MostCharacters;
+    private bool Fits() => RecordStore.Fits($"{this}");
 
     private RestoreRecord? WithoutOldest() => Earlier is null ? null : this with { Earlier = Earlier.WithoutOldest() };
 
@@ -115,18 +112,7 @@ internal sealed record RestoreRecord(
     public static bool IsPlacement(string setting) =>
         Placing.Any(start => setting.StartsWith($"cluster.routing.{start}", StringComparison.Ordinal));
 
-    public static RestoreRecord? Parse(string? text)
-    {
-        try
-        {
-            return text is null or None ? null : JsonSerializer.Deserialize<RestoreRecord>(text);
-        }
-        catch (JsonException)
-        {
-            // Without a record, nothing in the cluster counts as restored, and so nothing is touched.
-            return null;
-        }
-    }
+    public static RestoreRecord? Parse(string? text) => RecordStore.Parse<RestoreRecord>(text, JsonSerializerOptions.Default);
 
     public override string ToString() => JsonSerializer.Serialize(this);
 }

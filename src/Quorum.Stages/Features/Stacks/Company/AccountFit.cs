@@ -23,14 +23,12 @@ internal sealed class AccountFit(QuorumSettings settings, IAmazonEC2 ec2, Func<I
         foreach (var (what, check) in Checks(stack, cancellation))
             misfits.AddRange(await AwsFailures.OrElse(NotChecked, () => AwsFailures.Classify(what, check, cancellation)));
 
-        var allowed = settings.Provision.Allow;
-        misfits.RemoveAll(misfit => allowed.Contains(misfit.Name));
+        misfits.RemoveAll(misfit => settings.Consent.Allows(misfit.Name));
         if (misfits.Count == 0) return;
 
         Remedy remedy = string.Join('\n', misfits.Select(misfit => misfit.Ask));
         var names = misfits.Select(misfit => misfit.Name).OfType<string>().ToList();
-        if (names.Count > 0)
-            remedy = remedy.Then($"if that is done already: {Advice.Again.With("--allow", string.Join('+', allowed.Concat(names)))}");
+        if (names.Count > 0) remedy = remedy.Then($"if that is done already: {settings.Consent.Allowing(names.Distinct())}");
 
         var problems = misfits.Select(misfit => $"{Environment.NewLine}  {misfit.Problem}");
         throw new StageException($"The cluster would not work in this account:{string.Concat(problems)}", remedy);

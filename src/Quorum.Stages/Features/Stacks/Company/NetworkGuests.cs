@@ -3,6 +3,7 @@ using Amazon.EC2.Model;
 using Quorum.Clients.Aws;
 using Quorum.Features.Provisioning;
 using Quorum.Foundation;
+using Quorum.Input.Settings;
 using Quorum.Provisioning;
 using Task = System.Threading.Tasks.Task;
 
@@ -14,12 +15,12 @@ namespace Quorum.Features.Stacks.Company;
 /// </summary>
 internal sealed class NetworkGuests(IAmazonEC2 ec2, ResourceGraph stack)
 {
-    private const string Consent = "others-in-the-network", Right = "ec2:DescribeNetworkInterfaces";
+    private const string Name = "others-in-the-network", Right = "ec2:DescribeNetworkInterfaces";
 
     /// <exception cref="StageException">There are some, and nobody has allowed that.</exception>
-    public async Task RequireNoneAsync(IReadOnlyCollection<string> allowed, CancellationToken cancellation)
+    public async Task RequireNoneAsync(Consent consent, CancellationToken cancellation)
     {
-        if (allowed.Contains(Consent)) return;
+        if (consent.AllowsThisRun(Name)) return;
 
         var guests = await AwsFailures.Explain("The cluster's network could not be read", Right, () => FindAsync(cancellation));
         if (guests.Count == 0) return;
@@ -28,7 +29,7 @@ internal sealed class NetworkGuests(IAmazonEC2 ec2, ResourceGraph stack)
             "Nothing was deleted, because others use the cluster's network. They would lose their way out, and AWS would then "
                 + $"refuse to delete their subnet or security group:{string.Concat(guests.Select(each => $"{Environment.NewLine}  {each}"))}",
             $"move them, then {Advice.Again}\n"
-                + $"to take down all that AWS allows: {Advice.Again.With("--allow", string.Join('+', allowed.Append(Consent)))}");
+                + $"to take down all that AWS allows: {consent.Allowing([Name])}");
     }
 
     private async Task<List<string>> FindAsync(CancellationToken cancellation)

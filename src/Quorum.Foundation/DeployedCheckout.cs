@@ -1,0 +1,25 @@
+namespace Quorum.Foundation;
+
+/// <summary>The commits from which advice to deploy mends a cluster, and brings nothing new.</summary>
+/// <param name="Nodes">The commit for a deployment. It is null when no branch has one with the deployed files.</param>
+/// <param name="Stack">The same for <c>ProvisionInfra</c>.</param>
+internal sealed record DeployedCheckout(string? Nodes, string? Stack)
+{
+    private const int ShortId = 8;
+
+    /// <summary>The stack has a later commit than the nodes, and a deployment of theirs must not take it back.</summary>
+    public bool KeepsTheStack { get; init; }
+
+    /// <summary>The commit that the reader's checkout has. It is null in a job, whose advice is read somewhere else.</summary>
+    public string? Here { get; init; }
+
+    /// <param name="command">The advice as a command line.</param>
+    public string Write(Advice advice, string command)
+    {
+        var isOfTheStack = advice.Target == Advice.ProvisionInfra.Target;
+        if ((isOfTheStack ? Stack : Nodes) is not { } commit) return $"{command} --dry-run";
+
+        if (KeepsTheStack && !isOfTheStack) command += $" --skip {Advice.ProvisionInfra.Target}";
+        return commit == Here ? command : $"git switch --detach {commit[..ShortId]} && {command}";
+    }
+}

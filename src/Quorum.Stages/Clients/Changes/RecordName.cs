@@ -1,0 +1,21 @@
+namespace Quorum.Clients.Changes;
+
+/// <summary>The names of a cluster's records, below its path in SSM. docs/reference/records.md has their formats.</summary>
+internal static class RecordName
+{
+    public const string Bootstrapped = "/bootstrapped";
+    public const string Curl = "/roll/curl";
+    public const string Deployed = "/roll/deployed";
+    public const string DeployedCommit = "/roll/deployed-commit";
+    public const string LastDrain = "/roll/last-drain";
+    public const string Lock = "/roll/lock";
+    public const string Mend = "/roll/mend";
+    public const string Restore = "/roll/restore";
+    public const string Roll = "/roll/record";
+    public const string Stack = "/roll/stack";
+    public const string TlsState = "/tls/state";
+    public const string UnderWay = "/roll/under-way";
+
+    /// <summary>These only tell about runs, so to write them changes nothing of the cluster.</summary>
+    public static readonly string[] Bookkeeping = [Deployed, DeployedCommit, Lock, Stack, UnderWay];
+}

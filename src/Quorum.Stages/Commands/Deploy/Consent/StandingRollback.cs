@@ -1,0 +1,57 @@
+using Quorum.Cluster;
+using Quorum.Cluster.History;
+using Quorum.Foundation;
+using Quorum.Pipeline;
+using Quorum.Roll;
+using Quorum.Rollout;
+
+namespace Quorum.Commands.Deploy.Consent;
+
+/// <summary>
+/// Keeps a deployment from bringing back what a person has rolled back. The nodes stay as they are, and still get new certificates.
+/// </summary>
+internal sealed class StandingRollback
+{
+    private const string Name = "rolled-back";
+
+    private readonly StageContext _context;
+    private readonly Deployed _deployed;
+
+    private StandingRollback(StageContext context, Deployed deployed) => (_context, _deployed) = (context, deployed);
+
+    public string Warning => $"{_deployed.StandingRollback}. To roll it out after all: {Overruling}";
+
+    private Advice Overruling => _context.Settings.Consent.Allowing([Name], Advice.Deploy with { OfThisCheckout = true });
+
+    /// <param name="content">What the deployment would bring to the nodes.</param>
+    /// <returns>Null when the deployment may bring it.</returns>
+    public static StandingRollback? Against(string content, Deployed deployed, StageContext context) =>
+        deployed.Rejected?.Content == content && !context.Settings.Consent.AllowsThisRun(Name) ? new(context, deployed) : null;
+
+    /// <summary>Returns the refusal of a deployment that cannot do without new revisions, or null.</summary>
+    /// <param name="changesSlots">Slots would come or go.</param>
+    public StageException? Refusal(bool changesSlots) => changesSlots
+        ? new(
+            $"No slot was added or removed, because {_deployed.StandingRollback}.",
+            $"revert or correct what failed, then {Advice.Again}\nto roll it out after all: {Overruling}")
+        : null;
+
+    /// <summary>Finishes an interrupted rollback, and gives the slots their present revisions with the present certificates.</summary>
+    public async Task<StageRun<RolledCluster>> RollAsync(CommandRun run, ProvisionedCluster cluster, string stage)
+    {
+        var services = (await cluster.Site.Ecs.ReadAsync(cluster.PresentGoal, run.Cancellation)).Slots;
+        if (Refusal(LeavingSlots.AreIn(cluster.Infra) || services.Any(slot => !slot.Exists)) is { } refusal) throw refusal;
+
+        if (_deployed.IsRollingBack) return await new TakingBack(run, cluster).RunAsync(stage, ecsAlone: false);
+
+        var tls = await cluster.Secrets.Material.StateAsync(run.Cancellation);
+        var revisions = tls is null ? [] : await cluster.Site.WithPresentCertificatesAsync(tls, run.Cancellation);
+        var slots = cluster.PresentGoal.Slots.Zip(services, (slot, service) => slot with
+        {
+            Target = revisions.GetValueOrDefault(slot.Name, service.TaskDefinition!),
+            Version = service.Version,
+        });
+        var goal = new Goal(cluster.Infra.ClusterName, slots);
+        return await new ProvedRoll(_context, cluster).RunAsync(stage, goal, RollPolicies.For(run.Settings), run.Progress, run.Cancellation);
+    }
+}

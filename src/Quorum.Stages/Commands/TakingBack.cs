@@ -1,0 +1,33 @@
+using Quorum.Cluster;
+using Quorum.Pipeline;
+using Quorum.Roll;
+using Quorum.Rollout;
+
+namespace Quorum.Commands;
+
+/// <summary>Takes every slot to its last good revision, and notes what was rejected, so that no deployment brings it back.</summary>
+internal sealed class TakingBack(CommandRun run, ProvisionedCluster cluster)
+{
+    public Policy Policy => RollPolicies.For(run.Settings) with { TakesBack = true };
+
+    /// <param name="register">Registers a copy of a revision that somebody has deregistered.</param>
+    public async Task<Goal> GoalAsync(bool register)
+    {
+        var earlier = await cluster.Site.EarlierGoalAsync(run.Cancellation);
+        await cluster.Renewal(run.Progress).RequireValidAsync(earlier, run.Cancellation);
+        return await cluster.Site.WithActiveRevisionsAsync(earlier, register, run.Cancellation);
+    }
+
+    /// <param name="stage">The name that the outcome gets.</param>
+    public async Task<StageRun<RolledCluster>> RunAsync(string stage, bool ecsAlone)
+    {
+        var goal = await GoalAsync(register: true);
+        var last = await cluster.Site.Store.ReadRecordAsync(cluster.PresentGoal, run.Cancellation);
+        await run.Context.Deployed.NoteRollbackAsync(last?.RollId, run.Cancellation);
+
+        var policy = Policy with { EcsAlone = ecsAlone, AutomaticRollback = false };
+        var rolled = await new ProvedRoll(run.Context, cluster).RunAsync(stage, goal, policy, run.Progress, run.Cancellation);
+        await run.Context.Deployed.NoteRolledBackAsync(run.Cancellation);
+        return rolled;
+    }
+}

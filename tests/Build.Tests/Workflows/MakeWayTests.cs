@@ -1,0 +1,37 @@
+namespace Build.Tests.Workflows;
+
+/// <summary>A run that nobody approves keeps neither the fix nor the way back out of production.</summary>
+public sealed class MakeWayTests
+{
+    private const string FakeGh = """
+        #!/usr/bin/env bash
+        if [ "$2" = cancel ]; then echo "$3" >>"$(dirname "$0")/calls"; exit; fi
+        [[ $* == "run list --workflow ops-deploy.yml --branch main --status waiting "* ]] || exit 1
+        echo '[{"databaseId":8,"event":"push"},{"databaseId":7,"event":"push"},'
+        echo '{"databaseId":6,"event":"workflow_dispatch"},{"databaseId":5,"event":"push"}]'
+        """;
+
+    [Theory]
+    [InlineData("push", "5")]
+    [InlineData("workflow_dispatch", "6 5")]
+    public async Task Script_BehindRunsThatWait_CancelsTheOlderOnesButNoPersonsForAPush(string startedBy, string cancelled)
+    {
+        Assert.SkipWhen(ProcessRun.OnPath("jq") is null, "jq is not on PATH.");
+        using var folder = ScriptTests.Folder();
+        await File.WriteAllTextAsync(folder.At("bin/gh"), FakeGh.ReplaceLineEndings("\n"));
+        var calls = folder.Write("bin/calls", "");
+        var variables = new Dictionary<string, string?>
+        {
+            ["CALLER"] = "octo/search/.github/workflows/ops-deploy.yml@refs/heads/main",
+            ["GITHUB_REF_NAME"] = "main",
+            ["GITHUB_EVENT_NAME"] = startedBy,
+            ["GITHUB_RUN_ID"] = "7",
+        };
+
+        var run = await ScriptTests.RunAsync(folder, "make-way.sh", folder.Path, variables);
+
+        Assert.Equal(0, run.ExitCode);
+        Assert.Equal(cancelled.Split(' '), await File.ReadAllLinesAsync(calls));
+        Assert.Equal(startedBy == "push", run.Output.Contains("The run 6 was started by hand", StringComparison.Ordinal));
+    }
+}

@@ -1,0 +1,94 @@
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Quorum.Clients.Changes;
+using Quorum.Clients.Git;
+using Quorum.LocalCloud.Ssm;
+
+namespace Quorum.Stories.Histories;
+
+internal enum Desk { Ann, Ben }
+
+/// <summary>Two desks and the main branch's job, which share one cluster. They take turns in the lab's one checkout.</summary>
+internal sealed class Crew(Lab lab)
+{
+    public const string Users = "cluster/users.json", Policy = "cluster/ilm/shop.json";
+
+    /// <summary>The cluster of <see cref="Team.Start"/>, with the user bob and a retention of 7 days.</summary>
+    public static readonly Shape Start = Team.Start.Then("with a user and a retention", async lab =>
+    {
+        var crew = new Crew(lab);
+        crew.AddUser("bob");
+        crew.Retain(days: 7);
+        lab.Commit("Add Bob and the retention");
+        Assert.True((await lab.RunInJobAsync("Deploy")).Succeeded);
+    });
+
+    public string Head => new Checkout(lab.Root).Head()!;
+
+    public void AddUser(string name) => ChangeUsers(users => users[name] = JsonNode.Parse("""{"read":["shop-*"]}"""));
+
+    public void RemoveUser(string name) => ChangeUsers(users => users.Remove(name));
+
+    public void Retain(int days) =>
+        lab.Copy.Write(Policy, """{"policy":{"phases":{"delete":{"min_age":"#d","actions":{"delete":{}}}}}}""".Replace("#", $"{days}"));
+
+    /// <summary>Leaves the checkout on a branch, without any edit.</summary>
+    public void SwitchTo(string branch)
+    {
+        lab.Git("switch", "--discard-changes", branch);
+        lab.Git("clean", "--force", "-d");
+    }
+
+    /// <summary>Commits a change on the main branch, some seconds after all others.</summary>
+    public async Task<string> PushAsync(Action? edit = null)
+    {
+        await lab.Clock.Delay(TimeSpan.FromSeconds(2), lab.Cancellation);
+        SwitchTo("main");
+        lab.Copy.Write("README.md", $"The search of the shop, at {lab.Clock.Now:O}.\n");
+        edit?.Invoke();
+        return lab.Commit("Change main");
+    }
+
+    /// <summary>Deletes a branch, so that no clone has its commits any more.</summary>
+    public void Delete(string branch)
+    {
+        lab.Git("branch", "--delete", "--force", branch);
+        lab.Git("reflog", "expire", "--expire=now", "--all");
+        lab.Git("prune");
+    }
+
+    /// <param name="commit">Null for the newest one.</param>
+    public Task<LabRun> InTheJobAsync(string command, string? commit = null)
+    {
+        SwitchTo("main");
+        if (commit is not null) lab.SwitchTo(commit);
+        return lab.RunInJobAsync(command);
+    }
+
+    /// <summary>The record knows a desk by a hash of its folder. So Ben's turn changes that hash in the record, and back.</summary>
+    public async Task<LabRun> AtAsync(Desk desk, string command)
+    {
+        if (desk == Desk.Ben) SwapTheDesks();
+        var run = await lab.RunAsync(command);
+        if (desk == Desk.Ben) SwapTheDesks();
+        return run;
+    }
+
+    /// <summary>Changes the text of the record of what is deployed.</summary>
+    public void Rewrite(Func<string, string> change) => lab.World.Do(() =>
+    {
+        var parameters = lab.World.Get<ParameterStore>();
+        var record = parameters.Find(lab.Settings.ParameterPath + RecordName.Deployed)!;
+        parameters.Put(record with { Kept = change(record.Kept) });
+    });
+
+    private void SwapTheDesks() =>
+        Rewrite(text => Regex.Replace(text, @"(?<=edited-in )\w+", place => string.Concat(place.Value.Reverse())));
+
+    private void ChangeUsers(Action<JsonObject> change)
+    {
+        var users = File.Exists(lab.At(Users)) ? JsonNode.Parse(File.ReadAllText(lab.At(Users)))!.AsObject() : [];
+        change(users);
+        lab.Copy.Write(Users, users.ToJsonString(new() { WriteIndented = true }));
+    }
+}

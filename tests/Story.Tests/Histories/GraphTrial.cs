@@ -1,0 +1,230 @@
+using System.Text.RegularExpressions;
+using Quorum.Clients.Git;
+using Quorum.Models.Kernel;
+using static Quorum.Testing.PromiseBrokenException;
+
+namespace Quorum.Stories.Histories;
+
+/// <summary>
+/// Plays a team's days as a seed chooses them. It keeps its own list of what only a hotfix has, and holds each run without consent
+/// against these laws:
+/// <list type="number">
+/// <item>No run takes away what its history has never declared, or gives back a login that was ended.</item>
+/// <item>A job at the newest commit of main is never asked, once main has all that was deployed.</item>
+/// <item>A rollback stands until the configuration that failed has changed.</item>
+/// <item>The advice of a look names no commit that is gone, and changes nothing that was deployed.</item>
+/// </list>
+/// </summary>
+internal sealed partial class GraphTrial(Lab lab, SeededRandom chance)
+{
+    private const string Branch = "hotfix";
+
+    private readonly Crew _crew = new(lab);
+    private readonly List<string> _commits = [];
+    private Hotfix? _hotfix;
+    private int _number;
+    private int _days = 7;
+    private int _volumeSize = 100;
+    private bool _hasBob = true, _mayHaveRejected;
+
+    /// <summary>The digests that a rollback has taken back, while main still has their configuration.</summary>
+    private List<string>? _rejected;
+
+    public List<string> Moves { get; } = [];
+
+    /// <param name="plantedBug">Runs before each move.</param>
+    public async Task PlayAsync(int moves, Action? plantedBug = null)
+    {
+        _commits.Add(_crew.Head);
+        Func<Task>[] usual = [PushAsync, PushAsync, RunAgainAsync, DeployFromADeskAsync, LookAsync, RollBackAsync, ProvisionAsync];
+        for (var move = 0; move < moves; move++)
+        {
+            plantedBug?.Invoke();
+            lab.Begin(TimeSpan.FromHours(2));
+            Func<Task> ofTheHotfix = _hotfix is null ? FixAsync : MergeAsync;
+            var next = Pick<Func<Task>>([.. usual, ofTheHotfix, ofTheHotfix]);
+            Moves.Add(next.Method.Name[..^"Async".Length]);
+            await next();
+        }
+    }
+
+    private async Task PushAsync()
+    {
+        // The hotfix changes the users and the retention, and a conflict would be a person's to decide.
+        Action[] edits = _hotfix is null ? [Nothing, SwapThePipeline, Reconfigure, ShortenOrEndBob] : [Nothing, SwapThePipeline, Reconfigure];
+        var edit = Pick(edits);
+        Moves[^1] += $" {edit.Method.Name}";
+        _commits.Add(await _crew.PushAsync(edit));
+        await DeployMainAsync();
+    }
+
+    private async Task DeployMainAsync()
+    {
+        var run = await JudgedAsync(() => _crew.InTheJobAsync("Deploy"), isNewest: true);
+        Require(run.Succeeded || _hotfix is not null, $"main has all that was deployed, and its job was stopped: {run.Output}");
+        if (run.Succeeded) _mayHaveRejected = _rejected is not null;
+    }
+
+    private async Task RunAgainAsync()
+    {
+        await JudgedAsync(() => _crew.InTheJobAsync("Deploy", Pick(_commits)), isNewest: false);
+
+        // An older configuration may be deployed, and that is another one than what failed.
+        _rejected = null;
+    }
+
+    private async Task DeployFromADeskAsync()
+    {
+        _crew.SwitchTo("main");
+        lab.Copy.Write("shop/notes.md", "Another team's edit.");
+
+        // A desk may take its own uncommitted edits back.
+        var desk = _hotfix is { IsCommitted: false } ? Other(_hotfix.Desk) : Pick([Desk.Ann, Desk.Ben]);
+        var run = await JudgedAsync(() => _crew.AtAsync(desk, "Deploy"), isNewest: true);
+        Require(run.Succeeded || _hotfix is not null, $"a desk with the newest commit was stopped: {run.Output}");
+    }
+
+    private async Task FixAsync()
+    {
+        await DeployMainAsync();
+        var hotfix = new Hotfix(Pick([Desk.Ann, Desk.Ben]), Pick([true, true, false]), $"oncall{++_number}", _days + 100, Pick([true, false]));
+        Moves[^1] += $" {hotfix}";
+        _crew.SwitchTo("main");
+        if (hotfix.IsCommitted) lab.Git("switch", "--create", Branch);
+        Apply(hotfix);
+        if (hotfix.IsCommitted) lab.Commit("Fix it at night");
+
+        var run = await _crew.AtAsync(hotfix.Desk, "Deploy");
+        Require(run.Succeeded, $"the hotfix was stopped: {run.Output}");
+        _hotfix = hotfix;
+    }
+
+    private async Task MergeAsync()
+    {
+        var hotfix = _hotfix!;
+        var way = hotfix.IsCommitted ? Pick(["merge", "squash", "rebase"]) : "commit";
+        Moves[^1] += $" by {way}";
+        await lab.Clock.Delay(TimeSpan.FromSeconds(2), lab.Cancellation);
+        _crew.SwitchTo("main");
+        switch (way)
+        {
+            case "commit": Apply(hotfix); break;
+            case "rebase": lab.Git("cherry-pick", "--no-commit", Branch); break;
+            case "squash": lab.Git("merge", "--squash", Branch); break;
+            default: lab.Git("merge", "--no-ff", "--no-commit", Branch); break;
+        }
+
+        _commits.Add(lab.Commit("Take the hotfix in"));
+        if (hotfix.IsCommitted) _crew.Delete(Branch);
+        if (Pick([true, false])) await LookAsync();
+
+        (_hotfix, _days, _hasBob) = (null, hotfix.Days, _hasBob && !hotfix.EndsBob);
+        await DeployMainAsync();
+    }
+
+    private async Task RollBackAsync()
+    {
+        if (_hotfix is not null || _mayHaveRejected) return;
+
+        await DeployMainAsync();
+        _commits.Add(await _crew.PushAsync(Reconfigure));
+        await DeployMainAsync();
+        var bad = await DigestsAsync();
+        var run = await _crew.AtAsync(Pick([Desk.Ann, Desk.Ben]), "Rollback");
+        Require(run.Succeeded, run.Output);
+        (_rejected, _mayHaveRejected) = (bad, true);
+    }
+
+    /// <summary>The on-call enlarges the disks, while main has another change that waits for its reviewers.</summary>
+    private async Task ProvisionAsync()
+    {
+        if (_hotfix is not null || _mayHaveRejected) return;
+
+        await DeployMainAsync();
+        _commits.Add(await _crew.PushAsync((Action)Reconfigure + (() => lab.Set("VolumeSize", $"{_volumeSize += 10}"))));
+        var run = await _crew.AtAsync(Desk.Ann, "ProvisionInfra");
+        Require(run.Succeeded, run.Output);
+        await LookAsync();
+    }
+
+    private async Task LookAsync()
+    {
+        var (held, digests) = (await Holdings.ReadAsync(lab), await DigestsAsync());
+        await lab.SendAsync("PUT", "/_cluster/settings", """{"persistent":{"cluster.routing.allocation.enable":"primaries"}}""");
+        var smoke = await _crew.InTheJobAsync("Smoke --write-probe false");
+        Require(_rejected is null || smoke.Output.Contains("were rolled back"), "the nightly does not show the rollback");
+
+        foreach (Match named in Switching.Matches(smoke.Output))
+            Require(new Checkout(lab.Root).IsReachable(named.Groups[1].Value), $"the advice names a commit that is gone: {named}");
+
+        var advice = PrintedAdvice.First(smoke.Output)!;
+        advice.Edit(lab);
+        foreach (var command in advice.Commands) await _crew.AtAsync(_hotfix is null ? Desk.Ann : Other(_hotfix.Desk), command);
+
+        await lab.SendAsync("PUT", "/_cluster/settings", """{"persistent":{"cluster.routing.allocation.enable":null}}""");
+        Require(digests.SequenceEqual(await DigestsAsync()), "the advice has changed the nodes");
+        RequireNoLoss(held, await Holdings.ReadAsync(lab), isNewest: false);
+    }
+
+    private async Task<LabRun> JudgedAsync(Func<Task<LabRun>> deploy, bool isNewest)
+    {
+        var before = await Holdings.ReadAsync(lab);
+        var run = await deploy();
+        RequireNoLoss(before, await Holdings.ReadAsync(lab), isNewest);
+        if (isNewest) Require(_rejected?.Intersect(await DigestsAsync()).Any() != true, "what was rolled back runs again");
+        return run;
+    }
+
+    /// <param name="isNewest">The newest commit of main may take away what main has taken out on purpose.</param>
+    private void RequireNoLoss(Holdings before, Holdings after, bool isNewest)
+    {
+        var lost = before.LostIn(after);
+        if (isNewest) lost.RemoveAll(thing => thing.Contains("pipeline") || (_hotfix is null && IsMainsOwn(thing)));
+        Require(lost is [], $"it took away {string.Join(", ", lost)}");
+
+        static bool IsMainsOwn(string thing) => thing.Contains("min_age") || (thing.Contains("bob") && !thing.StartsWith("the end of"));
+    }
+
+    private void Apply(Hotfix hotfix)
+    {
+        _crew.AddUser(hotfix.User);
+        _crew.Retain(hotfix.Days);
+        if (hotfix.EndsBob) _crew.RemoveUser("bob");
+    }
+
+    private static void Nothing()
+    {
+    }
+
+    private void SwapThePipeline()
+    {
+        foreach (var file in Directory.Exists(lab.At("cluster/ingest")) ? Directory.GetFiles(lab.At("cluster/ingest")) : []) File.Delete(file);
+
+        lab.Copy.Write($"cluster/ingest/step{++_number}.json", """{"processors":[]}""");
+    }
+
+    private void Reconfigure()
+    {
+        lab.ConfigureRecovery($"{50 + ++_number}mb");
+        _rejected = null;
+    }
+
+    private void ShortenOrEndBob()
+    {
+        if (_hasBob) _crew.RemoveUser("bob");
+        else _crew.Retain(_days = Math.Max(1, _days - 1));
+
+        _hasBob = false;
+    }
+
+    private async Task<List<string>> DigestsAsync() => [.. Lab.Slots(await lab.StatusAsync()).Select(slot => slot.Digest).Distinct()];
+
+    private T Pick<T>(IReadOnlyList<T> choices) => choices[(int)(chance.NextUInt64() % (ulong)choices.Count)];
+
+    private static Desk Other(Desk desk) => desk == Desk.Ann ? Desk.Ben : Desk.Ann;
+
+    [GeneratedRegex(@"git switch --detach (\w+)")]
+    private static partial Regex Switching { get; }
+
+    private sealed record Hotfix(Desk Desk, bool IsCommitted, string User, int Days, bool EndsBob);
+}

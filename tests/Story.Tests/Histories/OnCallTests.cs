@@ -1,0 +1,204 @@
+using System.Text.Json.Nodes;
+using Quorum.Clients.Changes;
+using Quorum.Features.Provisioning;
+using Quorum.Infra;
+using Quorum.LocalCloud.Apply;
+using Quorum.LocalCloud.Ssm;
+
+namespace Quorum.Stories.Histories;
+
+/// <summary>The pipeline does not undo what the on-call did.</summary>
+public sealed class OnCallTests : Story
+{
+    private const string Confirm = $"--confirm {Lab.ClusterName}";
+
+    internal override Shape Shape => Crew.Start;
+
+    private Crew Crew => new(Lab);
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Hotfix_ThenAPush_StaysUntilMainHasItAndIsThenMainsToRemove(bool isCommitted)
+    {
+        if (isCommitted) Lab.Git("switch", "--create", "hotfix");
+        Fix();
+        if (isCommitted) Lab.Commit("Fix it");
+        await Lab.MustAsync("Deploy");
+
+        await Crew.PushAsync(() => File.Delete(Lab.At("cluster/ingest/tidy.json")));
+        Lab.Set("Confirm", Lab.ClusterName);
+        var refused = await Lab.RunInJobAsync("Deploy");
+        Assert.False(refused.Succeeded);
+        Assert.Matches("(?s)remove 3 slots: es-a2.*365d → 7d.*disable user ada", refused.Output);
+        Assert.DoesNotContain("pipeline tidy", refused.Output);
+
+        await Crew.PushAsync(Fix);
+        if (isCommitted) Crew.Delete("hotfix");
+        await Crew.PushAsync(() => Crew.RemoveUser("ada"));
+        var merged = await Crew.InTheJobAsync("Deploy");
+        Assert.True(merged.Succeeded, merged.Output);
+        Assert.Contains("disabled user ada", merged.Output);
+
+        void Fix()
+        {
+            Crew.Retain(days: 365);
+            Crew.AddUser("ada");
+            Lab.Set("SlotsPerZone", "2");
+        }
+    }
+
+    [Fact]
+    public async Task ProvisionInfra_WhileAnUpgradeWaitsOnMain_LeavesAdviceThatKeepsTheVersionAndTheDisks()
+    {
+        var deployed = Crew.Head;
+        await Crew.PushAsync(() => Lab.Copy.Configure(("ElasticsearchVersion", "8.17.3"), ("VolumeSize", "200")));
+        await Lab.MustAsync("ProvisionInfra");
+        await Lab.SendAsync("PUT", "/_cluster/settings", """{"persistent":{"cluster.routing.allocation.enable":"primaries"}}""");
+
+        var smoke = await Lab.RunInJobAsync("Smoke --write-probe false");
+        Assert.Contains($"deployed: {deployed[..8]}; the stack has {Crew.Head[..8]}", smoke.Output);
+        var advice = PrintedAdvice.First(smoke.Output)!;
+        advice.Edit(Lab);
+        Assert.Matches("RollService +Unchanged .* s  every slot", (await Lab.RunAsync(advice.Commands[0])).Output);
+
+        Assert.Contains("--skip ProvisionInfra", (await Lab.RunAsync("Smoke")).Output);
+        Assert.All(Lab.Slots(await Lab.StatusAsync()), slot => Assert.Equal("8.17.2", slot.Version));
+    }
+
+    [Fact]
+    public async Task Rollback_ThenPushesAndARenewal_StandsUntilAPersonSaysSo()
+    {
+        var good = await DigestAsync();
+        var bad = await Crew.PushAsync(() => Lab.ConfigureRecovery("70mb"));
+        await Lab.MustAsync("Deploy");
+        await Lab.MustAsync("Rollback");
+        await Crew.PushAsync(() => Crew.AddUser("ada"));
+
+        foreach (var command in (string[])["Status", "Plan", "Smoke --write-probe false", "Deploy"])
+            Assert.Contains($"rolled back from {bad[..8]}", (await Lab.MustAsync(command)).Output.ReplaceLineEndings(" "));
+        Assert.Contains("ada", await Lab.SendAsync("GET", "/_security/user"));
+
+        await Lab.PassAsync(TimeSpan.FromDays(300));
+        Assert.Contains("the nodes' certificates now last until", (await Lab.MustAsync("Deploy")).Output);
+        Assert.Equal(good, await DigestAsync());
+
+        Edits.SetOption(Lab, "allow", "rolled-back");
+        Assert.Contains("nothing in this run needed --allow rolled-back", (await Lab.MustAsync("Deploy")).Output);
+        Assert.Equal(good, await DigestAsync());
+        await Lab.MustAsync("Deploy --allow rolled-back");
+        Assert.NotEqual(good, await DigestAsync());
+        Assert.DoesNotContain("rolled back from", (await Lab.MustAsync("Status")).Output);
+    }
+
+    [Fact]
+    public async Task OldRun_AfterBobHasLeft_DoesNotGiveHisLoginBack()
+    {
+        var old = Crew.Head;
+        await Crew.PushAsync(() => Crew.RemoveUser("bob"));
+        await Crew.InTheJobAsync("Deploy");
+
+        var refused = await Crew.InTheJobAsync("Deploy", old);
+
+        Assert.False(refused.Succeeded);
+        Assert.Contains("give the login back to user bob", refused.Output);
+        await Crew.PushAsync(() => Crew.AddUser("bob"));
+        Assert.True((await Crew.InTheJobAsync("Deploy")).Succeeded);
+    }
+
+    [Fact]
+    public async Task Deploy_OfAnotherVersionOnKeptVolumes_IsRefusedAsOnARunningCluster()
+    {
+        await Lab.MustAsync($"Destroy {Confirm}");
+
+        Assert.Contains("would be refused", (await Lab.RunAsync("Plan --elasticsearch-version 8.16.6")).Output);
+        Assert.Contains("downgrade", (await Lab.RunAsync("Deploy --elasticsearch-version 8.16.6")).Output);
+        var upgrade = await Lab.RunAsync("Deploy --elasticsearch-version 8.17.3");
+        Assert.Contains("would change them without a snapshot", upgrade.Output);
+
+        await Lab.MustAsync(PrintedAdvice.First(upgrade.Output)!.Commands[0]);
+        await Lab.MustAsync("Deploy --elasticsearch-version 8.17.3");
+        Assert.Contains("before-8.17.3", await Lab.SendAsync("GET", "/_snapshot/quorum/_all"));
+    }
+
+    [Fact]
+    public async Task OlderCommit_WhileTheFolderCannotBeCompared_TakesNothingThatItHasNotListed()
+    {
+        var old = Crew.Head;
+        await Crew.PushAsync(() => Crew.Retain(days: 365));
+        await Crew.PushAsync(() => Edits.SetOption(Lab, "logRetentionDays", "60"));
+        await Lab.MustAsync("Deploy");
+        Lab.SwitchTo(old);
+        await Lab.StopAsync("es-a1", "es-b1", "es-c1");
+
+        var refused = await Lab.RunAsync("Deploy");
+        Assert.Matches("(?s)60 → 30 days.*cluster/ cannot be compared now.*--allow stack-removals", refused.Output);
+
+        var confirmed = await Lab.RunAsync($"Deploy {Confirm}");
+        Assert.Matches("(?s)cluster/ was not applied.*365d → 7d", confirmed.Output);
+        Assert.Contains("365d", await Lab.SendAsync("GET", "/_ilm/policy/shop"));
+        Assert.Matches("With your consent, this deployment will shorten .* 365d → 7d", (await Lab.MustAsync($"Deploy {Confirm}")).Output);
+    }
+
+    [Fact]
+    public async Task Consent_InAFileOrMisspelt_IsToldAndStillWorks()
+    {
+        Assert.Contains("nothing in this run needed --allow es-a1-dta", (await Lab.MustAsync("Deploy --allow es-a1-dta")).Output);
+        Lab.Copy.Configure(("Confirm", Lab.ClusterName), ("DeleteData", "snapshot-bucket"));
+
+        Assert.Matches("warning: .*parameters.json, line 1 gives --confirm to every run", (await Lab.MustAsync("Plan")).Output);
+        Assert.Matches("(?s)gives --confirm to every run.*gives --delete-data to every run", (await Lab.MustAsync("Destroy")).Output);
+    }
+
+    [Fact]
+    public async Task Release_OlderThanWhatHasDeployed_ChangesNothingUnlessTold()
+    {
+        Crew.Rewrite(text => text.Replace(QuorumRelease.Own, "99.0.0").Replace("{\"stack\"", "{\"later\":[1],\"stack\""));
+
+        foreach (var command in (string[])["Plan", "Deploy --dry-run", "Deploy", "Restart", $"Destroy {Confirm}"])
+            Assert.Contains("Quorum 99.0.0 has deployed", (await Lab.RunAsync(command)).Output);
+
+        await Lab.MustAsync("Status");
+        await Lab.MustAsync("Deploy --allow older-release");
+        await Lab.MustAsync("Deploy");
+    }
+
+    [Fact]
+    public async Task Deploy_AfterAFormerReleaseHasDeployed_NamesWhatThatTookBack()
+    {
+        // A former release's program lacks an alarm and the output, and that release notes its commit in its own way.
+        var alarm = Lab.World.Get<ResourceStore>().Graph.Resources.First(resource => resource.Name.StartsWith("alarm-es-a1"));
+        var saved = (await AppliedGraph.ReadAsync(Lab.Settings, default))!;
+        var graph = JsonNode.Parse(saved.Json)!;
+        graph["outputs"]!.AsObject().Remove(QuorumRelease.Output);
+        graph["resources"]!.AsArray().RemoveAll(resource => $"{resource!["name"]}" == alarm.Name);
+        await AppliedGraph.SaveAsync(Lab.Settings, new(graph.ToJsonString(), null), default);
+        var parameters = Lab.World.Get<ParameterStore>();
+        var commit = parameters.Find(Lab.Settings.ParameterPath + RecordName.DeployedCommit)!;
+        Lab.World.Do(() => Lab.World.Get<Provider>().Remove(alarm));
+        Lab.World.Do(() => parameters.Put(commit with { Kept = Crew.Head }));
+
+        var said = (await Lab.MustAsync("Deploy")).Output;
+
+        Assert.Contains("a release of Quorum before 1.3.0 has deployed since the last run", said);
+        Assert.Contains($"will restore: MetricAlarm {alarm.Name}", said);
+        Assert.DoesNotContain("before 1.3.0", (await Lab.MustAsync("Deploy")).Output);
+    }
+
+    [Fact]
+    public async Task Plan_ThatCutsARetention_SaysSoInItsFirstLine()
+    {
+        await Crew.PushAsync(() => Crew.Retain(days: 365));
+        await Lab.MustAsync("Deploy");
+        await Lab.MustAsync("Plan");
+        File.Copy(Path.Combine(Lab.Settings.ArtifactsFolder, "plan.json"), Lab.At("earlier.json"));
+        Crew.Retain(days: 7);
+        Crew.RemoveUser("bob");
+        Lab.ConfigureRecovery("70mb");
+
+        foreach (var command in (string[])["Plan", "Plan --since earlier.json"])
+            Assert.Matches("Deploy would shorten a retention of [^,]* 365d → 7d, restart", (await Lab.MustAsync(command)).Output);
+    }
+
+    private async Task<string> DigestAsync() => Lab.Slots(await Lab.StatusAsync()).Select(slot => slot.Digest).Distinct().Single();
+}
