@@ -11,7 +11,7 @@ public sealed partial class ClusterModel
     /// <summary>What nodes keep of the cluster state on disk has changed, and must be saved now. The master may be gone.</summary>
     public event Action<ClusterState>? MetadataChanged;
 
-    /// <summary>Makes the changes of one request, and saves once. To save after each of many indices would grow with their square.</summary>
+    /// <summary>Makes the changes of one request, and saves once. A save for each of many indices takes quadratic time.</summary>
     public T SavingOnce<T>(Func<T> changes)
     {
         if (_savedAtTheEnd is not null) return changes();

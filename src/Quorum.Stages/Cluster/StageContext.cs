@@ -5,7 +5,6 @@ using Quorum.Clients.Local;
 using Quorum.Clients.Records;
 using Quorum.Cluster;
 using Quorum.Cluster.History;
-using Quorum.Cluster.Losses;
 using Quorum.Features.Stacks;
 using Quorum.Features.Stacks.Company;
 using Quorum.Features.UnderWay;

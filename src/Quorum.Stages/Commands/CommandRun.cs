@@ -1,5 +1,6 @@
 using Quorum.Cluster;
 using Quorum.Cluster.History;
+using Quorum.Cluster.Overview;
 using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Settings;

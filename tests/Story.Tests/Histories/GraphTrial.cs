@@ -51,7 +51,9 @@ internal sealed partial class GraphTrial(Lab lab, SeededRandom chance)
     private async Task PushAsync()
     {
         // The hotfix changes the users and the retention, and a conflict would be a person's to decide.
-        Action[] edits = _hotfix is null ? [Nothing, SwapThePipeline, Reconfigure, ShortenOrEndBob] : [Nothing, SwapThePipeline, Reconfigure];
+        Action[] edits = [Nothing, SwapThePipeline, Reconfigure];
+        if (_hotfix is null) edits = [.. edits, ShortenOrEndBob];
+
         var edit = Pick(edits);
         Moves[^1] += $" {edit.Method.Name}";
         _commits.Add(await _crew.PushAsync(edit));
@@ -87,7 +89,8 @@ internal sealed partial class GraphTrial(Lab lab, SeededRandom chance)
     private async Task FixAsync()
     {
         await DeployMainAsync();
-        var hotfix = new Hotfix(Pick([Desk.Ann, Desk.Ben]), Pick([true, true, false]), $"oncall{++_number}", _days + 100, Pick([true, false]));
+        var hotfix = new Hotfix(
+            Pick([Desk.Ann, Desk.Ben]), Pick([true, true, false]), $"oncall{++_number}", _days + 100, Pick([true, false]));
         Moves[^1] += $" {hotfix}";
         _crew.SwitchTo("main");
         if (hotfix.IsCommitted) lab.Git("switch", "--create", Branch);
@@ -198,7 +201,8 @@ internal sealed partial class GraphTrial(Lab lab, SeededRandom chance)
 
     private void SwapThePipeline()
     {
-        foreach (var file in Directory.Exists(lab.At("cluster/ingest")) ? Directory.GetFiles(lab.At("cluster/ingest")) : []) File.Delete(file);
+        var pipelines = lab.At("cluster/ingest");
+        foreach (var file in Directory.Exists(pipelines) ? Directory.GetFiles(pipelines) : []) File.Delete(file);
 
         lab.Copy.Write($"cluster/ingest/step{++_number}.json", """{"processors":[]}""");
     }

@@ -1,5 +1,6 @@
 using Quorum.Cluster.Declarations;
 using Quorum.Cluster.History;
+using Quorum.Cluster.Overview;
 using Quorum.Elasticsearch;
 using Quorum.Features.Room;
 using Quorum.Foundation;

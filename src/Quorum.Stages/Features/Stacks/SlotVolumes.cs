@@ -40,7 +40,9 @@ internal sealed class SlotVolumes(Func<IAmazonEC2> ec2, QuorumSettings settings,
 
     private static void RequireOneThatFits(List<Candidate> candidates)
     {
-        var misfits = candidates.Where(each => each.Misfit is not null).Select(each => $"{Environment.NewLine}  {each.Slot}: {each.Misfit}");
+        var misfits = candidates
+            .Where(each => each.Misfit is not null)
+            .Select(each => $"{Environment.NewLine}  {each.Slot}: {each.Misfit}");
         if (!misfits.Any()) return;
 
         throw new StageException(

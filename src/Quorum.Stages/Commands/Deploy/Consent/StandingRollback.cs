@@ -52,6 +52,7 @@ internal sealed class StandingRollback
             Version = service.Version,
         });
         var goal = new Goal(cluster.Infra.ClusterName, slots);
-        return await new ProvedRoll(_context, cluster).RunAsync(stage, goal, RollPolicies.For(run.Settings), run.Progress, run.Cancellation);
+        var policy = RollPolicies.For(run.Settings);
+        return await new ProvedRoll(_context, cluster).RunAsync(stage, goal, policy, run.Progress, run.Cancellation);
     }
 }

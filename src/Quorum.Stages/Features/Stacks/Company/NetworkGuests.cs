@@ -25,9 +25,10 @@ internal sealed class NetworkGuests(IAmazonEC2 ec2, ResourceGraph stack)
         var guests = await AwsFailures.Explain("The cluster's network could not be read", Right, () => FindAsync(cancellation));
         if (guests.Count == 0) return;
 
+        var lines = string.Concat(guests.Select(each => $"{Environment.NewLine}  {each}"));
         throw new StageException(
             "Nothing was deleted, because others use the cluster's network. They would lose their way out, and AWS would then "
-                + $"refuse to delete their subnet or security group:{string.Concat(guests.Select(each => $"{Environment.NewLine}  {each}"))}",
+                + $"refuse to delete their subnet or security group:{lines}",
             $"move them, then {Advice.Again}\n"
                 + $"to take down all that AWS allows: {consent.Allowing([Name])}");
     }

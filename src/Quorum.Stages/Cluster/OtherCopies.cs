@@ -3,7 +3,7 @@ using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Secrets;
 
-namespace Quorum.Cluster.Losses;
+namespace Quorum.Cluster;
 
 /// <summary>Asks the cluster whether it can do without the volumes of some slots.</summary>
 internal sealed class OtherCopies(StageContext context)

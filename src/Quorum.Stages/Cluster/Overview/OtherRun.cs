@@ -2,7 +2,7 @@ using Quorum.Clients.Aws;
 using Quorum.Foundation;
 using Quorum.Pipeline;
 
-namespace Quorum.Cluster.History;
+namespace Quorum.Cluster.Overview;
 
 /// <summary>Another run that holds the cluster's lock.</summary>
 internal sealed class OtherRun(StageContext context)

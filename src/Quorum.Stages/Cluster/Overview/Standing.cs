@@ -1,10 +1,11 @@
 using Quorum.Clients.Aws;
 using Quorum.Clients.Git;
+using Quorum.Cluster.History;
 using Quorum.Features.UnderWay;
 using Quorum.Foundation;
 using Quorum.Pipeline;
 
-namespace Quorum.Cluster.History;
+namespace Quorum.Cluster.Overview;
 
 /// <summary>Which commit a cluster has, and how far the repository has moved on. It is for commands that only look.</summary>
 /// <param name="Commit">The full id of the commit that the nodes have, or that an unfinished deployment goes to. Null without git.</param>
@@ -63,7 +64,7 @@ internal sealed record Standing(string? Commit, string Text)
         return new(nodes.Id, string.Join("; ", facts.Concat(distances))) { Mending = mending, Rollback = rollback };
     }
 
-    /// <summary>Returns a commit with these files that the reader can get, or null. A squash or a rebase leaves the own one behind.</summary>
+    /// <summary>Returns a commit with these files that the reader can get, or null. A squash or a rebase makes another.</summary>
     private static string? Available(DeployedCommit deployed, Checkout checkout, MainBranch main)
     {
         var head = checkout.Head();
