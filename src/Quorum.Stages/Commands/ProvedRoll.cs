@@ -1,6 +1,7 @@
 using Quorum.Clients.Aws;
 using Quorum.Cluster;
 using Quorum.Elasticsearch;
+using Quorum.Features.Renewal;
 using Quorum.Features.Roll;
 using Quorum.Features.Smoke.Diagnosis;
 using Quorum.Features.Snapshots;
@@ -100,11 +101,12 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
 
         // The clock seeds the pauses between two looks, so that a run in virtual time can be repeated.
         var jitter = new Random(context.Clock.Now.GetHashCode());
-        return new(site.Ecs, elasticsearch, site.Store, context.Clock, jitter.NextDouble, history.Journal, owner)
+        var ecs = new ExpiryGuard(site.Ecs, cluster.Renewal(progress), context.Clock);
+        return new(ecs, elasticsearch, site.Store, context.Clock, jitter.NextDouble, history.Journal, owner)
         {
             BeforeFirstSet = async (next, cancelled) =>
             {
-                await cluster.Renewal(progress).FreshenAsync(cancelled);
+                await ecs.FreshenAsync(cancelled);
 
                 var pull = new ImagePull(context.Aws.Ecs, context.Settings.EcsClusterName, context.Clock);
                 await Task.WhenAll(pull.RunAsync(next, progress, cancelled), StartProofAsync(progress, cancelled));

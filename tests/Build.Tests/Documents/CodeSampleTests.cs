@@ -9,11 +9,12 @@ public sealed partial class CodeSampleTests
     private const string Resource = "docs/your-repository.md#Add a resource";
     private const string Transformation = "docs/company-account.md#Change any resource";
     private const string Command = "CONTRIBUTING.md#Add a command";
+    private const string OfARotationTrial = "docs/clients.md#.NET";
 
     [Fact]
     public void Samples_OfAllPages_AreRunByThisClass()
     {
-        var run = new Page(SingleStages, Resource, Transformation, Command);
+        var run = new Page(SingleStages, Resource, Transformation, Command, OfARotationTrial);
 
         Assert.Empty(Page.All.SelectMany(SamplesOf).Except(SamplesOf(run)));
     }

@@ -1,6 +1,8 @@
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using System.Text.RegularExpressions;
+using Quorum.Clients.Changes;
+using Quorum.Cluster.History;
 using Quorum.Features.Snapshots.Mending;
 using Quorum.Features.Snapshots.Restore;
 using Quorum.Features.Stacks;
@@ -17,6 +19,7 @@ public sealed class FormatPageTests
 
     private static readonly Dictionary<string, JsonTypeInfo> JsonRecords = new()
     {
+        ["roll/deployed"] = JsonSerializerOptions.Web.GetTypeInfo(typeof(Deployed)),
         ["roll/lock"] = JsonSerializerOptions.Web.GetTypeInfo(typeof(RollRecordText.LockText)),
         ["roll/record"] = JsonSerializerOptions.Web.GetTypeInfo(typeof(RollRecordText.Wire)),
         ["roll/under-way"] = JsonSerializerOptions.Web.GetTypeInfo(typeof(WorkRecord)),
@@ -47,6 +50,7 @@ public sealed class FormatPageTests
         // Route 53's addresses are put together in the same way.
         var code = string.Concat(files.Select(File.ReadAllText)).Replace("/rrset", "", StringComparison.Ordinal);
         var inCode = Found(code, @"(?:\{(?:(?:names\.)?[pP]ath|[\w.]*[pP]arameterPath)\}|Parameter = "")/([a-z][a-z/-]*[a-z])");
+        inCode.UnionWith(typeof(RecordName).GetFields().Select(field => field.GetValue(null)).OfType<string>().Select(name => name[1..]));
         var pages = new Page(Records, "docs/reference/secret-storage.md").Text;
         var described = Found(pages, "(?m)(?:`|^## )([a-z][a-z/-]*[a-z])");
 

@@ -125,7 +125,9 @@ public sealed class ReleasedUpdateTests : IDisposable
 
         StageOutcome[] outcomes = [update.Run(dryRun: false), update.Run(dryRun: false)];
 
-        Assert.DoesNotContain("PRODUCTION_BY_HAND", File.ReadAllText(_folder.At(Deploy)));
+        var production = Regex.Match(File.ReadAllText(_folder.At(Deploy)), @"(?m)^  production:\n(    .*\n)+").Value;
+        Assert.Contains("    if: success()\n", production);
+        Assert.DoesNotContain("PRODUCTION_BY_HAND", production);
         Assert.All(outcomes, outcome => Assert.Matches(
             "PRODUCTION_BY_HAND does not hold back the job production .* if: vars", Assert.Single(outcome.Facts).Value));
     }

@@ -1,3 +1,4 @@
+using System.Security.Cryptography.X509Certificates;
 using System.Text.Json.Nodes;
 
 namespace Quorum.Stories.Certificates;
@@ -31,6 +32,20 @@ internal static class ClusterCertificates
         var ends = await lab.AgeCertificatesAsync(left);
         await lab.MustAsync("StartSlots");
         return ends;
+    }
+
+    /// <summary>Does what secrets.md allows after a deployment.</summary>
+    public static Task DeleteCaKeyAsync(Lab lab) => lab.OnClusterAsync(async cluster =>
+    {
+        await cluster.Secrets.Store.DeleteAsync(cluster.Secrets.Names.CurrentCa, lab.Cancellation);
+        return true;
+    });
+
+    public static List<string> CaNames(string published)
+    {
+        var all = new X509Certificate2Collection();
+        all.ImportFromPem(published);
+        return [.. all.Select(ca => ca.Subject)];
     }
 
     /// <summary>Stores a new certificate of the team's CA, as the team's own automation would.</summary>

@@ -36,6 +36,8 @@ internal static class AllTrials
         .. On(Nodes(3, Lab.NextMajor), MoveTests.Into9),
         .. On(Nodes(6).With(("InfraOptions", "loadBalancer=true")), BalancerTests.All),
         .. On(Nodes(3), CertificateTrials.All),
+        // The client for .NET that we can get speaks only to 9.x.
+        .. On(Nodes(3, Lab.NextMajor), RotationTrials.All),
         .. On(Nodes(3).With(("InfraOptions", "loadBalancer=true")),
         [
             new("outsiders-cluster", "three nodes behind a load balancer form one cluster", RollTests.FirstAsync),

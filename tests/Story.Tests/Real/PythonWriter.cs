@@ -40,7 +40,7 @@ internal sealed class PythonWriter(Lab lab, string application) : IDisposable
 
     private readonly Process _process = Process.Start(ProcessRun.Start(Python, lab.Root, ["-c", Script, $"{application}-lines"], null))!;
 
-    private static string Python => Environment.GetEnvironmentVariable("QUORUM_PYTHON") is { Length: > 0 } given ? given : "python3";
+    public static string Python => Environment.GetEnvironmentVariable("QUORUM_PYTHON") is { Length: > 0 } given ? given : "python3";
 
     public static async Task<PythonWriter> StartAsync(Lab lab, string application)
     {

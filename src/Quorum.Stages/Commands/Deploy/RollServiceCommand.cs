@@ -44,7 +44,7 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
         await run.Context.Upgrade.RequireAsync(run.Cancellation);
         await removals.RequireAsync(run.Cancellation);
         var wayBack = await removals.WayBackAsync(run.Cancellation);
-        await certificates.RequireNoneExpiredAsync(run.Cancellation);
+        await certificates.RequireNoneExpiredAsync(run.Cancellation, areDatesCorrected: run.Results.Infra is not null);
         var conditions = await RequireConditionsAsync(run, cluster, image);
         await held.WatchAsync(cluster.Status.RequireOwnDataAsync(run.Cancellation));
         await PrepareClusterAsync(run, cluster, users, declarations);

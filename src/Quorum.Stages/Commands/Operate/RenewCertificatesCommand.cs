@@ -7,6 +7,7 @@ using Quorum.Features.Secrets.Certificates;
 using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Rollout;
+using Quorum.Secrets;
 
 namespace Quorum.Commands.Operate;
 
@@ -37,7 +38,7 @@ internal sealed record RenewCertificatesCommand : Command
         var after = await renewal.RestoreAsync(present, run.Cancellation);
 
         var slots = new SlotPower(run, cluster);
-        var revisions = await cluster.Site.WithPresentCertificatesAsync(after.State, run.Cancellation);
+        var revisions = after.HasHttpsExpired ? await cluster.Site.WithPresentCertificatesAsync(after.State, run.Cancellation) : null;
         await slots.StopAsync(expired);
         var started = expired | await slots.StoppedAsync();
         await slots.StartAsync(started, revisions);
@@ -45,6 +46,10 @@ internal sealed record RenewCertificatesCommand : Command
         var restarted = started.IsEmpty ? "no slot had to restart" : $"restarted {cluster.PresentGoal.Names(started)}";
         var outcome = StageOutcome.Changed(Name, $"{restarted}; {LastUntil(after.Signed.Ends)}");
         var mayLackTheCa = run.Work.Resumed is not null || casBefore != await PublishedAsync(cluster, run.Cancellation);
+
+        // The new CA of a rotation that waits for the applications may have signed these certificates.
+        var material = cluster.Secrets.Material;
+        mayLackTheCa |= after.State.Step == RotationStep.Trust && !await material.HasCaKeyAsync(after.State, run.Cancellation);
         return (mayLackTheCa ? WithNewCas(outcome, cluster) : outcome).Advising(Advice.Status);
     }
 

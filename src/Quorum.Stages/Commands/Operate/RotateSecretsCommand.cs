@@ -51,7 +51,7 @@ internal sealed record RotateSecretsCommand : Command
         // Whoever read the former users' passwords has had at least a roll's time to finish.
         await RetireAsync(run, cluster, users);
 
-        var outcome = until is null ? WaitsForClients(rotated) : Finished(rotated, until.Value);
+        var outcome = until is null ? WaitsForClients(rotated, cluster) : Finished(rotated, until.Value);
         if (kibana is not null) outcome = outcome.With("Kibana", "a new service token; its encryption keys stay");
         if (hasPasswords) outcome = outcome.With(StageOutcome.Warning, EarlierPasswords);
 
@@ -154,8 +154,10 @@ internal sealed record RotateSecretsCommand : Command
         ("Former CA", "no node trusts it"),
         ("Rolls", "trust both CAs, new certificates, trust only the new CA"));
 
-    private StageOutcome WaitsForClients(string rotated) => StageOutcome
+    private StageOutcome WaitsForClients(string rotated, ProvisionedCluster cluster) => StageOutcome
         .Changed(Name, $"new passwords of {rotated}; the new CA is published", ("Passwords", rotated))
         .With(StageOutcome.Warning, "the certificates are not renewed yet: running applications know only the old CA")
+        .With(StageOutcome.Warning, $"an application must load every certificate in {cluster.Secrets.Names.TrustedCas}, not only the first")
+        .With(StageOutcome.Warning, $"a pinned fingerprint will stop working; for each of Elastic's clients, see {Advice.Docs("clients")}")
         .Advising($"restart the applications, then {Advice.RotateSecrets.With("--clients-restarted")}");
 }

@@ -8,7 +8,13 @@ namespace Quorum.Features.Renewal;
 
 /// <param name="Ends">The end of the node's own certificate.</param>
 /// <param name="Https">The life of the team's certificate on its port 9200; null when it has none.</param>
-internal sealed record SlotCertificates(string Slot, DateTimeOffset Ends, CertificateLife? Https);
+internal sealed record SlotCertificates(string Slot, DateTimeOffset Ends, CertificateLife? Https)
+{
+    public DateTimeOffset? Started { get; init; }
+
+    /// <summary>The second roll of a rotation has not reached it.</summary>
+    public bool HasFormerGeneration { get; init; }
+}
 
 /// <summary>Says when the cluster's certificates end, and what that asks of a deployment. It changes nothing.</summary>
 /// <param name="Slots">The slots that have a service.</param>
@@ -23,6 +29,12 @@ internal sealed record CertificateLives(
 
     /// <summary>Why the life of the team's certificate is not known; null when it is, or when there is none.</summary>
     public string? WhyHttpsIsUnread { get; init; }
+
+    /// <summary>The dates of the former generation, to which a slot can go back. It is null outside a rotation's second roll.</summary>
+    public Signing? FormerSigned { get; init; }
+
+    /// <summary>Until then every node, and every revision that a roll may start, has a valid certificate.</summary>
+    public DateTimeOffset FirstEnd => new[] { NodesEnd, Https?.Ends, FormerSigned?.Ends }.Min()!.Value;
 
     public DateTimeOffset NodesEnd => Slots.Select(slot => slot.Ends).Append(Signed.Ends).Min();
 
@@ -63,6 +75,15 @@ internal sealed record CertificateLives(
     public string? NextRenewal => AreNodesDue ? Label(AreStale ? Now : Signed.At) : State.Renewal;
 
     public static DateTimeOffset DueFrom(DateTimeOffset caEnds) => caEnds - (CertificateAuthority.CaValidity / Parts);
+
+    /// <summary>Returns the state that says that these certificates are now in SSM.</summary>
+    public TlsState With(CertificateLife stored, bool isFormerGeneration)
+    {
+        var starts = Slots.Where(slot => slot.HasFormerGeneration == isFormerGeneration).Select(slot => slot.Started).ToList();
+        return isFormerGeneration
+            ? State with { FormerSigned = FormerSigned!.Then(stored, starts) }
+            : State with { Signed = Signed.Then(stored, starts) };
+    }
 
     /// <summary>Returns the lines of a plan.</summary>
     /// <param name="rolls">The deployment restarts a slot.</param>

@@ -26,6 +26,7 @@ internal sealed class CertificateReader(
         // A rotation adds its CA at the end, and that one signs from the second roll on.
         var ca = state.Step == RotationStep.Trust ? cas[0] : cas[^1];
         var signed = state.Signed ?? Signing.Along(ca);
+        var formerSigned = state.Step == RotationStep.Certificates ? state.FormerSigned ?? Signing.Along(cas[0]) : null;
 
         var goal = site.Present;
         ecs ??= await AwsFailures.Explain(
@@ -36,17 +37,21 @@ internal sealed class CertificateReader(
         string? whyUnread = null;
         foreach (var (slot, service) in goal.Slots.Zip(ecs.Slots).Where(pair => pair.Second.Exists))
         {
-            var https = published.Https.Length == 0 ? null : await HttpsOrNullAsync(service);
-            slots.Add(new(slot.Name, signed.EndsFor(service.Task?.StartedAt), https));
+            var revision = service.Task?.TaskDefinition ?? service.TaskDefinition!;
+            var https = published.Https.Length == 0 ? null : await HttpsOrNullAsync(revision);
+            var isFormer = formerSigned is not null && await HasFormerGenerationAsync(state, slot.Name, revision, cancellation);
+            var started = service.Task?.StartedAt;
+            var ends = (isFormer ? formerSigned! : signed).EndsFor(started);
+            slots.Add(new(slot.Name, ends, https) { Started = started, HasFormerGeneration = isFormer });
         }
 
-        return new(clock.Now, state, signed, ca, slots) { WhyHttpsIsUnread = whyUnread };
+        return new(clock.Now, state, signed, ca, slots) { FormerSigned = formerSigned, WhyHttpsIsUnread = whyUnread };
 
-        async Task<CertificateLife?> HttpsOrNullAsync(SlotService service)
+        async Task<CertificateLife?> HttpsOrNullAsync(string revision)
         {
             try
             {
-                return await HttpsAsync(state, service.Task?.TaskDefinition ?? service.TaskDefinition!, cancellation);
+                return await HttpsAsync(state, revision, cancellation);
             }
             catch (StageException refused) when (refused.InnerException is RefusedPortException)
             {
@@ -59,17 +64,28 @@ internal sealed class CertificateReader(
     /// <summary>Returns the life of the team's certificate that a revision names, or null when it names none.</summary>
     public async Task<CertificateLife?> HttpsAsync(TlsState state, string revision, CancellationToken cancellation)
     {
-        var definition = await AwsFailures.Explain(
-            $"{revision} could not be read", "ecs:DescribeTaskDefinition",
-            () => revisions.DefinitionAsync(revision, cancellation));
-        var secrets = TaskDefinitionSpec.ContainerOf(definition)?.Secrets ?? [];
-        if (secrets.Find(secret => secret.Name == TaskSecrets.HttpsVariable) is not { } named) return null;
+        if (await ParameterAsync(revision, TaskSecrets.HttpsVariable, cancellation) is not { } parameter) return null;
 
-        var id = named.ValueFrom.Split('/')[^2];
+        var id = parameter.Split('/')[^2];
         if (id == state.Https && state.HttpsLife is { } noted) return noted;
 
         var chain = await store.ReadAsync(names.HttpsCertificate(id), cancellation);
         var root = await store.ReadAsync(names.HttpsCa(id), cancellation);
         return chain is null ? null : CertificateLife.ShortestOf($"{chain}\n{root}");
+    }
+
+    private async Task<bool> HasFormerGenerationAsync(TlsState state, string slot, string revision, CancellationToken cancellation)
+    {
+        var parameter = await ParameterAsync(revision, TaskSecrets.CertificateVariable, cancellation);
+        return parameter?.EndsWith(names.Certificate(state.Certificates - 1, slot), StringComparison.Ordinal) == true;
+    }
+
+    /// <summary>Returns the ARN from which a revision fills a variable, or null.</summary>
+    private async Task<string?> ParameterAsync(string revision, string variable, CancellationToken cancellation)
+    {
+        var definition = await AwsFailures.Explain(
+            $"{revision} could not be read", "ecs:DescribeTaskDefinition",
+            () => revisions.DefinitionAsync(revision, cancellation));
+        return TaskDefinitionSpec.ContainerOf(definition)?.Secrets?.Find(secret => secret.Name == variable)?.ValueFrom;
     }
 }

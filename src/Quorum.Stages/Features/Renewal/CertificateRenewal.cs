@@ -33,16 +33,16 @@ internal sealed class CertificateRenewal(
     {
         if (await reader.ReadAsync(cancellation) is not { } lives) return null;
 
-        var stored = await material.LifeAsync(lives.State.Certificates, cancellation);
-        if (stored is null || (stored.Ends - lives.Signed.Ends).Duration() < Tolerance) return lives;
-
-        return await NoteAsync(lives, stored, cancellation);
+        lives = await CorrectAsync(lives, isFormerGeneration: false, cancellation);
+        return lives.FormerSigned is null ? lives : await CorrectAsync(lives, isFormerGeneration: true, cancellation);
     }
 
+    /// <param name="areDatesCorrected">This run has called <see cref="CorrectDatesAsync"/>, which reads every slot's certificate.</param>
     /// <exception cref="StageException">Something has expired, so no roll can work.</exception>
-    public async Task RequireNoneExpiredAsync(CancellationToken cancellation)
+    public async Task RequireNoneExpiredAsync(CancellationToken cancellation, bool areDatesCorrected = false)
     {
-        if ((await reader.ReadAsync(cancellation))?.Refusal() is { } refusal) throw refusal;
+        var lives = areDatesCorrected ? await reader.ReadAsync(cancellation) : await CorrectDatesAsync(cancellation);
+        if (lives?.Refusal() is { } refusal) throw refusal;
     }
 
     /// <summary>Renews what is due, before the goal of a deployment is made. The roll then brings it to the nodes.</summary>
@@ -75,42 +75,26 @@ internal sealed class CertificateRenewal(
     }
 
     /// <summary>Signs fresh certificates for a roll that happens anyway. The roll does not depend on it.</summary>
-    public async Task FreshenAsync(CancellationToken cancellation)
+    /// <returns>Null for a cluster without TLS, and after a failure.</returns>
+    public async Task<CertificateLives?> FreshenAsync(CancellationToken cancellation)
     {
         try
         {
-            if (await reader.ReadAsync(cancellation) is not { AreStale: true } lives) return;
-            if (await material.HasCaKeyAsync(lives.State, cancellation)) await SignAsync(lives, cancellation);
+            if (await reader.ReadAsync(cancellation) is not { } lives) return null;
+            if (lives.AreStale && await material.HasCaKeyAsync(lives.State, cancellation)) lives = await SignAsync(lives, cancellation);
+
+            return await RestoreFormerAsync(lives, cancellation);
         }
         catch (StageException failure)
         {
             Progress.Report(new(Subject, "not signed again", Detail: failure.Message));
+            return null;
         }
     }
 
-    /// <summary>
-    /// Makes all that is in SSM valid again. A CA whose key is gone is replaced at once, because a rotation needs nodes
-    /// that answer.
-    /// </summary>
-    public async Task<CertificateLives> RestoreAsync(CertificateLives lives, CancellationToken cancellation)
-    {
-        if (!lives.AreStale && !lives.IsCaDue) return lives;
-
-        var isOwnExpired = lives.NodesEnd <= lives.Now;
-        if (!await material.HasCaKeyAsync(lives.State, cancellation))
-        {
-            if (!isOwnExpired) return lives;
-
-            await _extension.ReplaceAsync(cancellation);
-            CasChanged();
-        }
-        else if (lives.IsCaDue)
-        {
-            lives = await ExtendAsync(lives, cancellation);
-        }
-
-        return await SignAsync(lives, cancellation);
-    }
+    /// <summary>Makes all that is in SSM valid again. Every slot keeps its revision, so an interrupted roll can go on.</summary>
+    public async Task<CertificateLives> RestoreAsync(CertificateLives lives, CancellationToken cancellation) =>
+        await RestoreFormerAsync(await RestorePresentAsync(lives, cancellation), cancellation);
 
     /// <exception cref="StageException">A slot would come back with a certificate that has expired.</exception>
     public async Task RequireValidAsync(Goal earlier, CancellationToken cancellation)
@@ -130,6 +114,55 @@ internal sealed class CertificateRenewal(
         }
     }
 
+    private async Task<CertificateLives> CorrectAsync(CertificateLives lives, bool isFormerGeneration, CancellationToken cancellation)
+    {
+        var noted = isFormerGeneration ? lives.FormerSigned! : lives.Signed;
+        var stored = await material.LifeAsync(lives.State.Certificates - (isFormerGeneration ? 1 : 0), cancellation);
+        if (stored is null || (stored.Ends - noted.Ends).Duration() < Tolerance) return lives;
+
+        return await SaveAsync(lives, lives.With(stored, isFormerGeneration), cancellation);
+    }
+
+    /// <summary>
+    /// Without the CA's key, another CA takes over at once, because a rotation needs nodes that answer. That is the CA of a
+    /// rotation that has begun, since applications may have loaded it.
+    /// </summary>
+    private async Task<CertificateLives> RestorePresentAsync(CertificateLives lives, CancellationToken cancellation)
+    {
+        if (!lives.AreStale && !lives.IsCaDue) return lives;
+
+        var hasKey = await material.HasCaKeyAsync(lives.State, cancellation);
+        if (!hasKey && lives.Signed.Ends > lives.Now) return lives;
+
+        var hasNext = lives.State.Step == RotationStep.Trust && await store.ReadAsync(names.NextCa, cancellation) is not null;
+        if (!hasKey && !hasNext)
+        {
+            await _extension.ReplaceAsync(cancellation);
+            CasChanged();
+        }
+        else if (lives.IsCaDue)
+        {
+            lives = await ExtendAsync(lives, cancellation);
+        }
+
+        return hasKey || !hasNext
+            ? await SignAsync(lives, cancellation)
+            : await ReplaceAsync(lives, isFormerGeneration: false, cancellation);
+    }
+
+    /// <summary>The second roll of a rotation still needs the former generation: for the slots that wait, and as its way back.</summary>
+    private async Task<CertificateLives> RestoreFormerAsync(CertificateLives lives, CancellationToken cancellation) =>
+        lives.FormerSigned?.Ends <= lives.Now ? await ReplaceAsync(lives, isFormerGeneration: true, cancellation) : lives;
+
+    private async Task<CertificateLives> ReplaceAsync(CertificateLives lives, bool isFormerGeneration, CancellationToken cancellation)
+    {
+        var generation = lives.State.Certificates - (isFormerGeneration ? 1 : 0);
+        if (await material.ReplaceAsync(lives.State, generation, cancellation) is not { } stored) return lives;
+
+        Progress.Report(new(Subject, "replaced", Detail: $"by the new CA of the rotation, until {Ending.Day(stored.Ends)}"));
+        return await SaveAsync(lives, lives.With(stored, isFormerGeneration), cancellation);
+    }
+
     private async Task<CertificateLives> ExtendAsync(CertificateLives lives, CancellationToken cancellation)
     {
         // The date is noted first, because nothing tells it once the CA is extended.
@@ -146,14 +179,7 @@ internal sealed class CertificateRenewal(
     {
         var stored = await material.SignAgainAsync(lives.State, cancellation);
         Progress.Report(new(Subject, "signed again", Detail: $"until {Ending.Day(stored.Ends)}"));
-        return await NoteAsync(lives, stored, cancellation);
-    }
-
-    private Task<CertificateLives> NoteAsync(CertificateLives lives, CertificateLife stored, CancellationToken cancellation)
-    {
-        var formerEnds = lives.Slots.Select(slot => slot.Ends).Append(stored.Ends).Min();
-        var signed = Signing.Of(stored) with { FormerEnds = formerEnds };
-        return SaveAsync(lives, lives.State with { Signed = signed }, cancellation);
+        return await SaveAsync(lives, lives.With(stored, isFormerGeneration: false), cancellation);
     }
 
     private async Task<CertificateLives> SaveAsync(CertificateLives lives, TlsState state, CancellationToken cancellation)

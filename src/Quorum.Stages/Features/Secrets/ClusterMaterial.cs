@@ -113,6 +113,29 @@ public sealed class ClusterMaterial(SecretStore store, SecretNames names, InfraO
     }
 
     /// <summary>
+    /// Replaces an expired generation during a rotation, with certificates of the new CA. The keys are new too, because the
+    /// rotation may be the answer to a leak.
+    /// </summary>
+    /// <returns>Null when the new CA's key is not in SSM.</returns>
+    internal async Task<CertificateLife?> ReplaceAsync(TlsState state, int generation, CancellationToken cancellation)
+    {
+        if (await SignerAsync(state with { Step = RotationStep.Certificates }, cancellation) is not { } pem) return null;
+
+        using var ca = CertificateAuthority.Read(pem);
+        var now = clock.Now;
+        var signed = "";
+        foreach (var slot in infra.Slots)
+        {
+            // The certificate comes last, because its date says whether there is still something to do.
+            (signed, var key) = ca.Issue(slot.Name, DnsNames(slot), Addresses(slot), now);
+            await store.WriteSecretAsync(names.Key(generation, slot.Name), key, overwrite: true, cancellation);
+            await store.WriteSecretAsync(names.Certificate(generation, slot.Name), signed, overwrite: true, cancellation);
+        }
+
+        return CertificateLife.ShortestOf(signed);
+    }
+
+    /// <summary>
     /// A cluster that exists does not know a new password. So that one is also stored as the next password, which
     /// <see cref="ClusterUsers"/> sets in the cluster. It cannot wait until then, because no task starts without it.
     /// </summary>

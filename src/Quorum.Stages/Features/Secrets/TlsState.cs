@@ -23,8 +23,9 @@ public enum RotationStep
 }
 
 /// <summary>
-/// What the task definitions say about TLS. A slot's key is never overwritten: a new one belongs to a new generation and has a new name.
-/// A renewal overwrites only the certificate. So a task that restarts between two writes always gets a matching pair.
+/// What the task definitions say about TLS. A slot's key is never overwritten while its certificate is valid: a new one belongs to
+/// a new generation and has a new name. A renewal overwrites only the certificate. So a task that restarts between two writes always
+/// gets a matching pair.
 /// </summary>
 /// <param name="Trust">Counts the CAs that were added to the trusted ones. Each gives every slot a new revision.</param>
 /// <param name="Certificates">Generation of the slots' certificates.</param>
@@ -43,6 +44,10 @@ public sealed record TlsState(int Trust, int Certificates, RotationStep? Step = 
     /// <summary>Null until the certificates are first renewed or rotated.</summary>
     [JsonInclude]
     internal Signing? Signed { get; init; }
+
+    /// <summary>In the second roll of a rotation: the dates of the former generation, unless it was never renewed.</summary>
+    [JsonInclude]
+    internal Signing? FormerSigned { get; init; }
 
     /// <summary>Names the last renewal that was due. It is a label of every revision, so that each slot restarts for it.</summary>
     [JsonInclude]

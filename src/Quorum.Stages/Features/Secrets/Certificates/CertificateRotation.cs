@@ -31,19 +31,26 @@ public sealed class CertificateRotation(
         if (state.Step is null) state = await TrustBothAsync(state, cancellation);
         if (state.Step == RotationStep.Trust)
         {
-            await roll("roll 1: every slot trusts the old and the new CA", cancellation);
+            state = await RollAsync("roll 1: every slot trusts the old and the new CA", cancellation);
             if (!ClientsRestarted && state.Https is null && (await store.NamesAsync(names.Logins, cancellation)).Count > 0) return null;
             state = await IssueAsync(state, cancellation);
         }
         if (state.Step == RotationStep.Certificates)
         {
-            await roll("roll 2: every slot presents its new certificate", cancellation);
+            state = await RollAsync("roll 2: every slot presents its new certificate", cancellation);
             await rescue.RetireAsync(state, cancellation);
             state = await DropOldAsync(state, cancellation);
         }
-        await roll("roll 3: no slot trusts the old CA", cancellation);
+        state = await RollAsync("roll 3: no slot trusts the old CA", cancellation);
         await SaveAsync(state with { Step = null }, cancellation);
-        return clock.Now + CertificateAuthority.NodeValidity;
+        return state.Signed?.Ends ?? clock.Now + CertificateAuthority.NodeValidity;
+    }
+
+    /// <returns>The state afterwards. A roll signs old certificates again, and notes their dates there.</returns>
+    private async Task<TlsState> RollAsync(string what, CancellationToken cancellation)
+    {
+        await roll(what, cancellation);
+        return (await material.StateAsync(cancellation))!;
     }
 
     private async Task<TlsState> TrustBothAsync(TlsState state, CancellationToken cancellation)
@@ -64,7 +71,7 @@ public sealed class CertificateRotation(
         foreach (var slot in infra.Slots) await material.IssueAsync(next, state.Certificates + 1, slot, there, cancellation);
 
         var life = await material.LifeAsync(state.Certificates + 1, cancellation);
-        state = state with { Signed = Signing.Of(life!), FormerCaEnds = null };
+        state = state with { Signed = Signing.Of(life!), FormerSigned = state.Signed, FormerCaEnds = null };
         return await SaveAsync(state with { Certificates = state.Certificates + 1, Step = RotationStep.Certificates }, cancellation);
     }
 
@@ -86,7 +93,7 @@ public sealed class CertificateRotation(
         if (state.Https is not null) kept.Add(names.Https(state.Https));
         foreach (var name in await store.NamesAsync(names.Tls, cancellation))
             if (!kept.Exists(start => name.StartsWith(start, StringComparison.Ordinal))) await store.DeleteAsync(name, cancellation);
-        return await SaveAsync(state with { Step = RotationStep.Distrust }, cancellation);
+        return await SaveAsync(state with { Step = RotationStep.Distrust, FormerSigned = null }, cancellation);
     }
 
     private async Task<CertificateAuthority?> NextAsync(CancellationToken cancellation) =>

@@ -10,6 +10,9 @@ namespace Quorum.Features.Secrets.Certificates;
 /// <param name="FormerEnds">The earliest end among the nodes that started before the signing.</param>
 internal sealed record Signing(DateTimeOffset At, DateTimeOffset Ends, DateTimeOffset FormerEnds)
 {
+    /// <summary>The signing before this one, as long as a node may have its certificates.</summary>
+    public Signing? Former { get; init; }
+
     public static Signing Of(CertificateLife stored) =>
         new(stored.Begins + CertificateAuthority.Skew, stored.Ends, stored.Ends);
 
@@ -21,5 +24,15 @@ internal sealed record Signing(DateTimeOffset At, DateTimeOffset Ends, DateTimeO
     }
 
     /// <param name="started">Null for a node that has yet to start.</param>
-    public DateTimeOffset EndsFor(DateTimeOffset? started) => started < At ? FormerEnds : Ends;
+    public DateTimeOffset EndsFor(DateTimeOffset? started) => started < At ? Former?.EndsFor(started) ?? FormerEnds : Ends;
+
+    /// <summary>Returns the signing that has stored these certificates in the place of this one's.</summary>
+    /// <param name="starts">When the nodes of this generation have started.</param>
+    public Signing Then(CertificateLife stored, IReadOnlyList<DateTimeOffset?> starts)
+    {
+        var formerEnds = starts.Select(EndsFor).Append(stored.Ends).Min();
+        return (Of(stored) with { FormerEnds = formerEnds, Former = this }).Since(starts.Min());
+    }
+
+    private Signing Since(DateTimeOffset? firstStart) => this with { Former = firstStart < At ? Former?.Since(firstStart) : null };
 }

@@ -1,0 +1,64 @@
+using Quorum.Models.Kernel;
+using Quorum.Stories.Interruptions;
+
+namespace Quorum.Stories.Certificates;
+
+/// <summary>
+/// Any certificate may expire at any point of a command, with or without the CA's key. <c>Status</c> has the date that a
+/// node serves, the printed commands end with nothing under way, an application that did as it was told connects, and no
+/// slot goes back to an expired certificate.
+/// </summary>
+public sealed class ExpiryLawTests
+{
+    private const int SampledHistories = 2, ShownFailures = 2;
+
+    public static MatrixTheoryData<string, bool> Cases => new(ExpirySituation.All.Select(each => each.Name), [true, false]);
+
+    [Theory]
+    [MemberData(nameof(Cases))]
+    [Trait(Tier.Name, Tier.Scheduled)]
+    [Trait("Weight", "30")]
+    public Task Certificates_EndingAtEachPoint_AreRenewedByThePrintedCommands(string situation, bool hasCaKey) =>
+        RequireAsync(situation, hasCaKey, histories => histories);
+
+    [Fact]
+    public Task Sample_OfThisCommit_IsRenewedByThePrintedCommands()
+    {
+        var chance = new SeededRandom(CommitSeed.Value);
+        var situation = ExpirySituation.All.MinBy(_ => chance.NextUInt64())!.Name;
+        var hasCaKey = chance.NextUInt64() % 2 == 0;
+        return RequireAsync(situation, hasCaKey, all => all.OrderBy(_ => chance.NextUInt64()).Take(SampledHistories));
+    }
+
+    [Fact]
+    public Task Rotation_ThatWaitsForTheApplicationsWithoutTheCasKey_KeepsTheCaThatTheyHaveLoaded() =>
+        RequireAsync("rotation", hasCaKey: false, all => all.Where(each => each.Expiry == Expiry.Afterwards).TakeLast(1));
+
+    [Fact]
+    public Task Rotation_ThatDiedInItsSecondRoll_NamesTheFormerCertificatesWhenTheyHaveExpired() =>
+        RequireAsync("rotation-resumed", hasCaKey: false, all => all
+            .Where(each => each is { Expiry: Expiry.Afterwards, Point.Write.StopsANode: true }).Skip(1).Take(1));
+
+    private static async Task RequireAsync(
+        string name, bool hasCaKey, Func<IEnumerable<(Point Point, Expiry Expiry)>, IEnumerable<(Point Point, Expiry Expiry)>> choose)
+    {
+        await using var lab = await Lab.OpenAsync(Shape.Settled);
+        var trial = await ExpiryTrial.BeginAsync(lab, ExpirySituation.All.Single(each => each.Name == name), hasCaKey);
+        var histories = choose(trial.Histories).ToList();
+        Assert.NotEmpty(histories);
+
+        var failures = new List<string>();
+        foreach (var (point, expiry) in histories)
+        {
+            var failure = await Record.ExceptionAsync(() => trial.PlayAsync(point, expiry));
+            if (failure is null) continue;
+
+            var why = failure is PromiseBrokenException ? failure.Message : $"{failure}";
+            var printed = failures.Count < ShownFailures ? $"\n{lab.Printed}" : "";
+            failures.Add($"{expiry} at write {point.Number}, {point.Write.Name}: {why}{printed}\n");
+        }
+
+        TestContext.Current.TestOutputHelper!.WriteLine($"[COUNT] {histories.Count} histories of the law of expiry");
+        Assert.True(failures is [], $"{name}: {failures.Count} of {histories.Count} histories failed.\n{string.Concat(failures)}");
+    }
+}

@@ -1,0 +1,56 @@
+using Quorum.Stories.Interruptions;
+
+namespace Quorum.Stories.Certificates;
+
+/// <summary>A command that restarts nodes or writes certificates, in the last hour of the nodes' certificates.</summary>
+internal sealed record ExpirySituation(string Name, string Command)
+{
+    private const string Shop = "Application --application-name shop";
+
+    private static readonly string[] OfInterruptions = ["deploy", "rollback", "refresh-instances", "restart", "start-slots"];
+
+    public static IReadOnlyList<ExpirySituation> All { get; } =
+    [
+        new("rotation", "RotateSecrets") { SetUp = lab => lab.MustAsync(Shop) },
+        new("rotation-resumed", "RotateSecrets --clients-restarted")
+        {
+            SetUp = async lab =>
+            {
+                await lab.MustAsync(Shop);
+                await lab.MustAsync("RotateSecrets");
+            },
+        },
+        new("rotation-without-logins", "RotateSecrets"),
+        .. OfInterruptions.Select(Situations.Named).Select(each => new ExpirySituation(each.Name, each.Command) { SetUp = each.SetUp }),
+        Https(),
+    ];
+
+    public Func<Lab, Task> SetUp { get; init; } = _ => Task.CompletedTask;
+
+    public Func<Lab, Task> InTheLastHour { get; init; } = _ => Task.CompletedTask;
+
+    /// <summary>The team's own certificate ends, and not the nodes'.</summary>
+    public bool HasHttps { get; init; }
+
+    public (string Words, Func<Lab, Task> Do)[] ByHand { get; init; } = [];
+
+    private static ExpirySituation Https()
+    {
+        TeamCa? ca = null;
+        return new("https", "Deploy")
+        {
+            HasHttps = true,
+            SetUp = async lab =>
+            {
+                ca = new(lab.Clock.Now);
+                await StoreAsync(lab);
+                lab.Set("InfraOptions", $"httpsCertificate={ClusterCertificates.TeamsParameter}");
+                await lab.MustAsync("Deploy");
+            },
+            InTheLastHour = StoreAsync,
+            ByHand = [("store the new one", lab => ClusterCertificates.StoreHttpsAsync(lab, new(lab.Clock.Now), days: 90))],
+        };
+
+        Task StoreAsync(Lab lab) => ClusterCertificates.StoreHttpsAsync(lab, ca!, days: 90);
+    }
+}
