@@ -42,16 +42,11 @@ public sealed class ProviderRightsTests
         await ChangeAsync(account, "a growth", Start with { SlotsPerZone = 2 });
         await ChangeAsync(account, "a shrinking", Start);
 
-        // A switch is set back. Other changes stay, because a volume only grows.
-        var config = Start;
-        foreach (var key in InfraConfigKeys.All.Where(key => key.Name != "slotsPerZone"))
-        {
-            if (await ChangedByTheDeployRoleAsync(config, key) is not { } changed) continue;
-
-            await ChangeAsync(account, key.Name, changed);
-            if (bool.TryParse(key.Get(config), out _)) await ChangeAsync(account, $"{key.Name}, back", config);
-            else config = changed;
-        }
+        // An apply takes minutes, so the options change together. Switches come last, because they take resources away.
+        var options = InfraConfigKeys.All.Where(key => key.Name != "slotsPerZone").ToLookup(key => bool.TryParse(key.Get(Start), out _));
+        var withValues = await ChangeAllAsync(account, Start, options[false]);
+        await ChangeAllAsync(account, withValues, options[true]);
+        await ChangeAsync(account, "the switches, back", withValues);
 
         Assert.True(_refused is [], string.Join('\n', _refused));
         Assert.Superset(new HashSet<string> { "ec2:CreateVolume", "ec2:DeleteVolume", "ec2:ModifyVolume", "ecs:UpdateCluster" }, _judged);
@@ -98,6 +93,21 @@ public sealed class ProviderRightsTests
         return isForAPerson || !steps.Any(step => TofuFile.Takes(after.ByUrn(step.Urn) ?? before.ByUrn(step.Urn)!)) ? null : changed;
     }
 
+    private async Task<InfraConfig> ChangeAllAsync(MotoAccount account, InfraConfig config, IEnumerable<InfraConfigKey> keys)
+    {
+        var names = new List<string>();
+        foreach (var key in keys)
+        {
+            if (await ChangedByTheDeployRoleAsync(config, key) is not { } changed) continue;
+
+            config = changed;
+            names.Add(key.Name);
+        }
+
+        await ChangeAsync(account, string.Join(", ", names), config);
+        return config;
+    }
+
     private async Task ChangeAsync(MotoAccount account, string change, InfraConfig config)
     {
         await account.ApplyAsync(config, refresh: false);
@@ -110,8 +120,9 @@ public sealed class ProviderRightsTests
         Assert.NotEmpty(rights);
 
         _judged.UnionWith(rights.Select(right => right.Action));
-        _refused.AddRange(rights.Where(right => !Allows(right)).Select(right => $"{change}: {right.Action} on {right.Resource}"));
-        TestContext.Current.TestOutputHelper!.WriteLine($"{change}: {rights.Count} rights");
+        var refused = rights.Where(right => !Allows(right)).Select(right => $"{right.Action} on {right.Resource}").ToList();
+        _refused.AddRange(refused);
+        TestContext.Current.TestOutputHelper!.WriteLine($"{change}: {rights.Count} rights; refused: [{string.Join(", ", refused)}]");
     }
 
     private bool Allows(NeededRight right) =>
