@@ -65,7 +65,10 @@ def arns(call, service, action, values):
 
     for name, value in values:
         pattern = NAMES.get(service, {}).get(name.split(".")[-1])
-        if value.startswith(f"arn:aws:{service}:"):
+        if name == "SubscriptionArn":
+            # AWS judges a call for a subscription by its topic.
+            yield value.rsplit(":", 1)[0]
+        elif value.startswith(f"arn:aws:{service}:"):
             yield value
         elif service == "ssm" and pattern and value.startswith("/"):
             yield f"{prefix}parameter{value}"

@@ -18,7 +18,7 @@ internal static class DeployDays
         {
             Runbook = "wrong-deploy",
             Begins = "Rollback",
-            Prints = ["Rollback +Changed", "revert it in the repository"],
+            Prints = ["Rollback +Changed", "revert or correct the change in the repository"],
         },
         new("runner-died", "a runner dies while a slot is stopped, and its lock stays", KillRunnerAsync)
         {

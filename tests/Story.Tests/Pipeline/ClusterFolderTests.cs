@@ -159,7 +159,7 @@ public sealed class ClusterFolderTests : Story
 
         var said = (await Lab.MustAsync(_page.Take("./build.sh Plan"))).Output.ReplaceLineEndings("\n");
         Assert.Contains(_page.Text.Split("```text")[1].Split("```")[0], said);
-        Assert.Contains("Deploy would change cluster/\n", said);
+        Assert.Contains("Deploy would remove snapshot policy noon, change cluster/\n", said);
 
         var outcome = await DeployAsync();
         Assert.Equal(StageResult.Changed, outcome.Result);

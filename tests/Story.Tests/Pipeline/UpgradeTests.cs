@@ -44,6 +44,8 @@ public sealed class UpgradeTests : Story
         Assert.Equal(page.Take("./build.sh Rollback --profile prod --allow-versions downgrade"), refused.Commands()[0]);
         await BackAsync("./build.sh Rollback --profile prod --allow-versions downgrade");
 
+        // A rollback stands until the configuration changes, so the team tries another one.
+        Lab.Configure("no.such.setting: false");
         slot = await HaltAsync();
         await RestoreElsewhereAsync();
         await WipeAsync();

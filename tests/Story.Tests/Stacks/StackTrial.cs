@@ -52,6 +52,10 @@ internal sealed class StackTrial(Lab lab, StackChange change, SavedState start)
 
         trial._end = await trial.FactsAsync();
         trial.Made.AddRange(trial.Account.Graph.Resources.Where(resource => resource.Custom).Select(resource => resource.Name));
+
+        // ECS refuses to delete a cluster that has services.
+        if (change.HasNodes) trial.Made.Remove("ecs-cluster");
+
         trial.Points.AddRange(
             from write in runner.Writes.Index()
             where write.Item.Resource is not null
@@ -103,6 +107,11 @@ internal sealed class StackTrial(Lab lab, StackChange change, SavedState start)
 
         var planned = await lab.MustAsync("ProvisionInfra --dry-run");
         var run = await RunAsync("ProvisionInfra");
+
+        // A role that has lost its own rights cannot take the lock, so only an administrator learns more.
+        if (run.Output.Contains("the cluster's lock cannot be taken") && run.Output.Contains("check the rights"))
+            run = await lab.MustAsync("ProvisionInfra");
+
         foreach (var said in (string[])[planned.Output, run.Output])
         {
             Require(said.Contains($"{name}: is gone"), $"it is not named as gone: {said}");
