@@ -1,5 +1,4 @@
 using Quorum.Cluster;
-using Quorum.Cluster.History;
 using Quorum.Cluster.Overview;
 using Quorum.Foundation;
 using Quorum.Pipeline;

@@ -1,5 +1,4 @@
 using Quorum.Clients.Git;
-using Quorum.Cluster.Overview;
 using Quorum.Commands.Reporting;
 using Quorum.Foundation;
 using Quorum.Reporting;

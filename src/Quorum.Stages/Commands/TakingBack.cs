@@ -1,4 +1,3 @@
-using Quorum.Cluster;
 using Quorum.Pipeline;
 using Quorum.Roll;
 using Quorum.Rollout;

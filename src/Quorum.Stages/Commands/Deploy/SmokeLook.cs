@@ -1,5 +1,4 @@
 using Quorum.Cluster.Declarations;
-using Quorum.Cluster.History;
 using Quorum.Cluster.Overview;
 using Quorum.Elasticsearch;
 using Quorum.Features.Room;

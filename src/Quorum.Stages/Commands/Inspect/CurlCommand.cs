@@ -1,5 +1,4 @@
 using System.Text;
-using Quorum.Clients.Aws;
 using Quorum.Clients.Changes;
 using Quorum.Foundation;
 using Quorum.Pipeline;

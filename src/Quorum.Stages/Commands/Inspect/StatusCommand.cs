@@ -4,7 +4,6 @@ using Quorum.Clients.Aws;
 using Quorum.Cluster;
 using Quorum.Cluster.Endings;
 using Quorum.Cluster.Losses;
-using Quorum.Cluster.Overview;
 using Quorum.Elasticsearch;
 using Quorum.Features.Moving;
 using Quorum.Features.Room;

@@ -1,4 +1,3 @@
-using Quorum.Clients.Aws;
 using Quorum.Clients.Changes;
 using Quorum.Elasticsearch;
 using Quorum.Features.Snapshots.Choice;

@@ -1,8 +1,6 @@
 using Quorum.Cluster;
 using Quorum.Cluster.Losses;
 using Quorum.Foundation;
-using Quorum.Pipeline;
-using Quorum.Roll;
 using Quorum.Rollout;
 using Quorum.Secrets;
 

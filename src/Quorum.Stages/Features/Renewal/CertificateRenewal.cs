@@ -1,5 +1,4 @@
 using Quorum.Features.Endings;
-using Quorum.Features.Secrets.Certificates;
 using Quorum.Foundation;
 using Quorum.Rollout;
 using Quorum.Secrets;

@@ -1,6 +1,5 @@
 using Quorum.Foundation;
 using Quorum.Rollout;
-using Quorum.Rollout.Driving;
 
 namespace Quorum.Features.Renewal;
 
