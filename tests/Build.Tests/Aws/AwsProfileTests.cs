@@ -31,8 +31,9 @@ public sealed class AwsProfileTests
         desk.Configure(Profile, $"\"InfraOptions\": \"{AwsAccount.InfraOptions}{AwsAccount.Quick};gitHubEnvironment=staging;gitHubPlans=true\"");
         await RunAsync(
             "sed -i 's/\"digest\": null/\"digest\": \"sha256:" + new string('a', 64) + "\"/' images/elasticsearch/base.lock.json");
-        await RunAsync(
-            """./build.sh Deploy --profile staging --node-groups '{"data":{"PerZone":1},"extra":{"Roles":"data","Count":1}}'""");
+        await RunAsync("git commit -qm staging .nuke images");
+        desk.Configure(Profile, """ "NodeGroups": { "data": { "PerZone": 1 }, "extra": { "Roles": "data", "Count": 1 } }""");
+        await RunAsync("git commit -qm extra .nuke\n./build.sh Deploy --profile staging");
 
         // A second cluster with a NAT gateway in each zone does not fit the account.
         desk.Configure(Second, $"\"DeployAccount\": \"{AwsAccount.Id}\", \"DeployRegion\": \"{AwsAccount.Region}\"");
@@ -40,7 +41,8 @@ public sealed class AwsProfileTests
         await RunAsync($"./build.sh ProvisionInfra --profile prod >said 2>&1 || true\ncat said\ngit checkout -q {Second}\n"
             + "grep -q 'need 3 Elastic IPs, and the account uses 3 of its 5' said");
 
-        // A change of the image and one of the infrastructure. The profile does not have the extra slot.
+        // A change of the image and one of the infrastructure. The profile loses the extra slot.
+        await RunAsync($"git checkout -q HEAD~1 {Profile}");
         desk.Configure(Profile, "\"VolumeSize\": \"120\"");
         await RunAsync("echo 'logger.a.changed.line: info' >>images/elasticsearch/config/elasticsearch.yml");
         await RunAsync("git commit -qm change .nuke images\ngit push -q origin main");

@@ -12,7 +12,7 @@ internal static class RotationTrials
     /// <summary>In this time the nodes restart, the first slot is rolled, and the samples run.</summary>
     private static readonly TimeSpan IntoTheSecondRoll = TimeSpan.FromMinutes(6);
 
-    /// <summary>In this time the nodes restart.</summary>
+    /// <summary>The nodes restart in this time. On a slow machine their certificates end before they have joined.</summary>
     private static readonly TimeSpan IntoThePause = TimeSpan.FromMinutes(2);
 
     public static readonly RealTrial[] All =
@@ -38,6 +38,7 @@ internal static class RotationTrials
         Assert.Equal(Slots.Length, await clients.CountNodesAsync());
 
         var ends = await ShortenWithoutKeyAsync(lab, IntoTheSecondRoll);
+        await lab.UntilAsync(Lab.IsWhole);
         Assert.False((await lab.RunAsync(Resume, interruptAt: " back, recovered")).Succeeded);
         await lab.RunAsync("StartSlots");
         await lab.UntilAsync(Lab.IsWhole);
@@ -75,7 +76,6 @@ internal static class RotationTrials
     {
         var ends = await ShortenAsync(lab, left);
         await DeleteCaKeyAsync(lab);
-        await lab.UntilAsync(Lab.IsWhole);
         return ends;
     }
 
