@@ -9,7 +9,8 @@ public sealed class PageNameTests
     /// <summary>What a run or a team makes, and what lies elsewhere: in the image's folder, in a bucket, in SSM, in CloudWatch.</summary>
     private const string NotInTheRepository = @"^(artifacts|cluster|config|\.nuke/temp|images/kibana|state|moved|keystore|ilm|roles|ingest"
         + @"|component-templates|index-templates|slm|synonyms|scripts|CLUSTER)/|\.lock\.json$|^\.nuke/parameters\.(second|restored)\.json$"
-        + @"|^\.nuke/packages$|^((container|policy|settings(\.prod)?)\.json|(users(\.prod)?|ops-search-deploy|filebeat|prometheus)\.yml)$";
+        + @"|^\.nuke/packages$|^((container|policy|settings(\.prod)?)\.json|(users(\.prod)?|ops-search-deploy|filebeat|prometheus)\.yml)$"
+        + @"|^(hello\.cs|Hello\.java)$";
 
     /// <summary>The changelog tells of things that are gone.</summary>
     private static readonly Page[] Pages = [.. Page.All.Where(page => page.Name != "CHANGELOG.md")];

@@ -42,11 +42,11 @@ public sealed class ProviderRightsTests
         await ChangeAsync(account, "a growth", Start with { SlotsPerZone = 2 });
         await ChangeAsync(account, "a shrinking", Start);
 
-        // An apply takes minutes, so the options change together. Switches come first, because other values need them on.
+        // An apply takes minutes, so the options change together. Switches come last, because they take resources away.
         var options = InfraConfigKeys.All.Where(key => key.Name != "slotsPerZone").ToLookup(key => bool.TryParse(key.Get(Start), out _));
-        await ChangeAllAsync(account, Start, options[true]);
-        await ChangeAsync(account, "the switches, back", Start);
-        await ChangeAllAsync(account, Start, options[false]);
+        var withValues = await ChangeAllAsync(account, Start, options[false]);
+        await ChangeAllAsync(account, withValues, options[true]);
+        await ChangeAsync(account, "the switches, back", withValues);
 
         Assert.True(_refused is [], string.Join('\n', _refused));
         Assert.Superset(new HashSet<string> { "ec2:CreateVolume", "ec2:DeleteVolume", "ec2:ModifyVolume", "ecs:UpdateCluster" }, _judged);
@@ -93,7 +93,7 @@ public sealed class ProviderRightsTests
         return isForAPerson || !steps.Any(step => TofuFile.Takes(after.ByUrn(step.Urn) ?? before.ByUrn(step.Urn)!)) ? null : changed;
     }
 
-    private async Task ChangeAllAsync(MotoAccount account, InfraConfig config, IEnumerable<InfraConfigKey> keys)
+    private async Task<InfraConfig> ChangeAllAsync(MotoAccount account, InfraConfig config, IEnumerable<InfraConfigKey> keys)
     {
         var names = new List<string>();
         foreach (var key in keys)
@@ -105,6 +105,7 @@ public sealed class ProviderRightsTests
         }
 
         await ChangeAsync(account, string.Join(", ", names), config);
+        return config;
     }
 
     private async Task ChangeAsync(MotoAccount account, string change, InfraConfig config)

@@ -1,13 +1,10 @@
 """Starts moto's server, with a few corrections. Without them, the plan after an apply would not be empty."""
 import json
 import sys
-from contextlib import suppress
 from xml.etree import ElementTree
 
-from moto.autoscaling.models import AutoScalingBackend
 from moto.core.responses import BaseResponse
 from moto.ec2.models.launch_templates import LaunchTemplate, LaunchTemplateBackend
-from moto.elbv2.exceptions import TargetGroupNotFoundError
 from moto.route53.responses import Route53
 from moto.s3.responses import S3Response
 from moto.server import main
@@ -40,12 +37,6 @@ def a_bucket_keeps_the_tags_of_its_creation(original, call, request, bucket, que
         tags = ElementTree.fromstring(call.body).iterfind("{*}Tags/{*}Tag")
         call.backend.put_bucket_tagging(bucket, {tag.findtext("{*}Key"): tag.findtext("{*}Value") for tag in tags})
     return answer
-
-
-@around(AutoScalingBackend, "detach_load_balancer_target_groups")
-def a_deleted_target_group_can_be_detached(original, backend, *arguments):
-    with suppress(TargetGroupNotFoundError):
-        original(backend, *arguments)
 
 
 @around(BaseResponse, "setup_class")
