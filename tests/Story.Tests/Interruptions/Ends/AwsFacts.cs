@@ -28,6 +28,7 @@ internal sealed partial class AwsFacts(Lab lab, Origin origin, Facts facts)
         foreach (var (name, value) in parameters.Where(parameter => !Diary.IsMatch(parameter.Key)))
         {
             if (name.EndsWith("/roll/record", StringComparison.Ordinal)) AddRoll(JsonNode.Parse(value)!);
+            else if (name.EndsWith("/roll/deployed", StringComparison.Ordinal)) facts.Add($"parameter {name}", RollId.Replace(value, ""));
             else if (value != EmptyList) facts.Add($"parameter {TimeOrId.Replace(name, "*")}", Describe(name, value));
         }
         facts.Add("parameters with a time in their name", $"{parameters.Keys.Count(name => TimeOrId.IsMatch(name))}");
@@ -91,6 +92,10 @@ internal sealed partial class AwsFacts(Lab lab, Origin origin, Facts facts)
     /// <summary>These parameters tell how the work went, and so they differ after an interruption.</summary>
     [GeneratedRegex("/roll/(lock|last-drain|curl|stack)$")]
     private static partial Regex Diary { get; }
+
+    /// <summary>A roll's id has the time at which it began.</summary>
+    [GeneratedRegex(@",""roll"":""[^""]*""")]
+    private static partial Regex RollId { get; }
 
     [GeneratedRegex("/(bootstrapped$|api-key-ids/)")]
     private static partial Regex RandomValue { get; }
