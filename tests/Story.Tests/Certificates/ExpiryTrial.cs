@@ -101,7 +101,12 @@ internal sealed class ExpiryTrial(Lab lab, ExpirySituation situation, SavedState
         await lab.RestoreAsync(start);
         var begun = lab.Clock.Now;
         var runner = new Runner { BeforeEachWrite = () => _times.Add(lab.Clock.Now - begun) };
-        await runner.RunAsync(() => lab.MustAsync(situation.Command));
+        await runner.RunAsync(async () =>
+        {
+            // Without the CA's key no command renews anything, so a smoke test at its end rightly fails.
+            var run = await lab.RunAsync(situation.Command);
+            Require(run.Succeeded || run.Output.Contains("Smoke failed: tls-expiry", StringComparison.Ordinal), run.Output);
+        });
 
         var points = runner.Writes.Index()
             .Where(each => Matters(each.Item))

@@ -54,6 +54,7 @@ internal sealed record RotateSecretsCommand : Command
         var outcome = until is null ? WaitsForClients(rotated, cluster) : Finished(rotated, until.Value);
         if (kibana is not null) outcome = outcome.With("Kibana", "a new service token; its encryption keys stay");
         if (hasPasswords) outcome = outcome.With(StageOutcome.Warning, EarlierPasswords);
+        if (until is not null) outcome = WithOtherClients(outcome, run);
 
         run.Results.Rolled = lastRoll;
         return outcome with { Started = started };
@@ -110,10 +111,15 @@ internal sealed record RotateSecretsCommand : Command
     private async Task<StageOutcome> RetireAloneAsync(CommandRun run, ProvisionedCluster cluster, ClusterUsers users)
     {
         await RetireAsync(run, cluster, users);
-        return StageOutcome
+        return WithOtherClients(StageOutcome
             .Changed(Name, "finished the interrupted rotation: it had made all secrets, and the former users are gone")
-            .With(StageOutcome.Warning, "this run made no new secret; if one has leaked since, run it once more");
+            .With(StageOutcome.Warning, "this run made no new secret; if one has leaked since, run it once more"), run);
     }
+
+    /// <summary>A rotation waits only for applications whose logins are in SSM. It cannot know of a key that was made in Kibana.</summary>
+    private static StageOutcome WithOtherClients(StageOutcome outcome, CommandRun run) => run.Settings.ClientsRestarted
+        ? outcome
+        : outcome.With("Clients", "restart the applications that have a copy of the former ca-certificate, if there are any");
 
     /// <returns>The end of the new certificates' life, or null while applications must restart first.</returns>
     private static async Task<(DateTimeOffset? Until, RolledCluster LastRoll)> RotateCertificatesAsync(

@@ -33,6 +33,10 @@ internal sealed record CertificateLives(
     /// <summary>The dates of the former generation, to which a slot can go back. It is null outside a rotation's second roll.</summary>
     public Signing? FormerSigned { get; init; }
 
+    public int Generation => State.Certificates;
+
+    public int FormerGeneration => Generation - 1;
+
     /// <summary>Until then every node, and every revision that a roll may start, has a valid certificate.</summary>
     public DateTimeOffset FirstEnd => new[] { NodesEnd, Https?.Ends, FormerSigned?.Ends }.Min()!.Value;
 
@@ -77,10 +81,11 @@ internal sealed record CertificateLives(
     public static DateTimeOffset DueFrom(DateTimeOffset caEnds) => caEnds - (CertificateAuthority.CaValidity / Parts);
 
     /// <summary>Returns the state that says that these certificates are now in SSM.</summary>
-    public TlsState With(CertificateLife stored, bool isFormerGeneration)
+    public TlsState With(CertificateLife stored, int generation)
     {
-        var starts = Slots.Where(slot => slot.HasFormerGeneration == isFormerGeneration).Select(slot => slot.Started).ToList();
-        return isFormerGeneration
+        var isFormer = generation == FormerGeneration;
+        var starts = Slots.Where(slot => slot.HasFormerGeneration == isFormer).Select(slot => slot.Started).ToList();
+        return isFormer
             ? State with { FormerSigned = FormerSigned!.Then(stored, starts) }
             : State with { Signed = Signed.Then(stored, starts) };
     }

@@ -1,4 +1,5 @@
 using Quorum.Features.Endings;
+using Quorum.Features.Secrets.Certificates;
 using Quorum.Foundation;
 using Quorum.Rollout;
 using Quorum.Secrets;
@@ -32,8 +33,8 @@ internal sealed class CertificateRenewal(
     {
         if (await reader.ReadAsync(cancellation) is not { } lives) return null;
 
-        lives = await CorrectAsync(lives, isFormerGeneration: false, cancellation);
-        return lives.FormerSigned is null ? lives : await CorrectAsync(lives, isFormerGeneration: true, cancellation);
+        lives = await CorrectAsync(lives, lives.Generation, lives.Signed, cancellation);
+        return lives.FormerSigned is { } former ? await CorrectAsync(lives, lives.FormerGeneration, former, cancellation) : lives;
     }
 
     /// <param name="areDatesCorrected">This run has called <see cref="CorrectDatesAsync"/>, which reads every slot's certificate.</param>
@@ -113,13 +114,12 @@ internal sealed class CertificateRenewal(
         }
     }
 
-    private async Task<CertificateLives> CorrectAsync(CertificateLives lives, bool isFormerGeneration, CancellationToken cancellation)
+    private async Task<CertificateLives> CorrectAsync(CertificateLives lives, int generation, Signing noted, CancellationToken cancellation)
     {
-        var noted = isFormerGeneration ? lives.FormerSigned! : lives.Signed;
-        var stored = await material.LifeAsync(lives.State.Certificates - (isFormerGeneration ? 1 : 0), cancellation);
+        var stored = await material.LifeAsync(generation, cancellation);
         if (stored is null || (stored.Ends - noted.Ends).Duration() < Tolerance) return lives;
 
-        return await SaveAsync(lives, lives.With(stored, isFormerGeneration), cancellation);
+        return await SaveAsync(lives, lives.With(stored, generation), cancellation);
     }
 
     /// <summary>
@@ -146,20 +146,19 @@ internal sealed class CertificateRenewal(
 
         return hasKey || !hasNext
             ? await SignAsync(lives, cancellation)
-            : await ReplaceAsync(lives, isFormerGeneration: false, cancellation);
+            : await ReplaceAsync(lives, lives.Generation, cancellation);
     }
 
     /// <summary>The second roll of a rotation still needs the former generation: for the slots that wait, and as its way back.</summary>
     private async Task<CertificateLives> RestoreFormerAsync(CertificateLives lives, CancellationToken cancellation) =>
-        lives.FormerSigned?.Ends <= lives.Now ? await ReplaceAsync(lives, isFormerGeneration: true, cancellation) : lives;
+        lives.FormerSigned?.Ends <= lives.Now ? await ReplaceAsync(lives, lives.FormerGeneration, cancellation) : lives;
 
-    private async Task<CertificateLives> ReplaceAsync(CertificateLives lives, bool isFormerGeneration, CancellationToken cancellation)
+    private async Task<CertificateLives> ReplaceAsync(CertificateLives lives, int generation, CancellationToken cancellation)
     {
-        var generation = lives.State.Certificates - (isFormerGeneration ? 1 : 0);
-        if (await material.ReplaceAsync(lives.State, generation, cancellation) is not { } stored) return lives;
+        if (await material.ReplaceAsync(generation, cancellation) is not { } stored) return lives;
 
         Progress.Report(new(Subject, "replaced", Detail: $"by the new CA of the rotation, until {Ending.Day(stored.Ends)}"));
-        return await SaveAsync(lives, lives.With(stored, isFormerGeneration), cancellation);
+        return await SaveAsync(lives, lives.With(stored, generation), cancellation);
     }
 
     private async Task<CertificateLives> ExtendAsync(CertificateLives lives, CancellationToken cancellation)
@@ -178,7 +177,7 @@ internal sealed class CertificateRenewal(
     {
         var stored = await material.SignAgainAsync(lives.State, cancellation);
         Progress.Report(new(Subject, "signed again", Detail: $"until {Ending.Day(stored.Ends)}"));
-        return await SaveAsync(lives, lives.With(stored, isFormerGeneration: false), cancellation);
+        return await SaveAsync(lives, lives.With(stored, lives.Generation), cancellation);
     }
 
     private async Task<CertificateLives> SaveAsync(CertificateLives lives, TlsState state, CancellationToken cancellation)

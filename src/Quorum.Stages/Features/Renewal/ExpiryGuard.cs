@@ -9,6 +9,9 @@ namespace Quorum.Features.Renewal;
 /// </summary>
 internal sealed class ExpiryGuard(IEcsPort ecs, CertificateRenewal renewal, IClock clock) : IEcsPort
 {
+    /// <summary>A failed read must not end the checks for the rest of a long roll.</summary>
+    private static readonly TimeSpan Unknown = TimeSpan.FromMinutes(10);
+
     /// <summary>Null until the dates are read.</summary>
     private DateTimeOffset? _validUntil;
 
@@ -19,7 +22,7 @@ internal sealed class ExpiryGuard(IEcsPort ecs, CertificateRenewal renewal, IClo
         var lives = await renewal.FreshenAsync(cancellation);
         if (lives?.Expired is { } expired) throw new RefusedPortException($"no node may restart, because {expired}");
 
-        _validUntil = lives?.FirstEnd ?? DateTimeOffset.MaxValue;
+        _validUntil = lives?.FirstEnd ?? clock.Now + Unknown;
     }
 
     public ValueTask<EcsSnapshot> ReadAsync(Goal goal, CancellationToken cancellation) => ecs.ReadAsync(goal, cancellation);

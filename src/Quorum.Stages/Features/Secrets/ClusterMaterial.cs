@@ -117,9 +117,11 @@ public sealed class ClusterMaterial(SecretStore store, SecretNames names, InfraO
     /// rotation may be the answer to a leak.
     /// </summary>
     /// <returns>Null when the new CA's key is not in SSM.</returns>
-    internal async Task<CertificateLife?> ReplaceAsync(TlsState state, int generation, CancellationToken cancellation)
+    internal async Task<CertificateLife?> ReplaceAsync(int generation, CancellationToken cancellation)
     {
-        if (await SignerAsync(state with { Step = RotationStep.Certificates }, cancellation) is not { } pem) return null;
+        // The new CA moves to the place of the present one at the end of the second roll.
+        var pem = await store.ReadAsync(names.NextCa, cancellation) ?? await store.ReadAsync(names.CurrentCa, cancellation);
+        if (pem is null) return null;
 
         using var ca = CertificateAuthority.Read(pem);
         var now = clock.Now;
