@@ -39,6 +39,23 @@ internal sealed partial class Lab
         Set("InfraOptions", string.Join(';', others.Append($"{key}={value}")));
     }
 
+    /// <summary>Makes the edits that a page shows. What it shows of any profile is merged into the lab's own.</summary>
+    public void EditAsShownOn(Page page)
+    {
+        Assert.NotEmpty(page.Files);
+        foreach (var (path, text) in page.Files)
+        {
+            if (!path.StartsWith(".nuke/parameters", StringComparison.Ordinal)) Copy.Write(path, text);
+            else foreach (var (name, value) in JsonNode.Parse(text)!.AsObject()) Merge(name, value!);
+        }
+
+        void Merge(string name, JsonNode value)
+        {
+            if (name != "InfraOptions") Set(name, value is JsonObject ? value.ToJsonString() : $"{value}");
+            else foreach (var (key, option) in value.AsObject()) PutOption(key, $"{option}");
+        }
+    }
+
     /// <summary>Sets one line of <c>elasticsearch.yml</c>, in the place of an earlier one for the same setting.</summary>
     public void Configure(string line)
     {

@@ -177,10 +177,14 @@ internal sealed class ResourceEffects(World world, Inventory inventory, Graph gr
         {
             // The profile by ARN, as the infrastructure program names it, or by name.
             var named = resource.Inputs["iamInstanceProfile"] is { } given ? $"{given["arn"] ?? given["name"]}" : "";
+            var script = Convert.FromBase64String(resource.Text("userData") ?? "");
             versions.Add(new(
                 versions.Count + 1, content, resource.Text("instanceType") ?? "", resource.Text("imageId") ?? "",
                 named[(named.LastIndexOf('/') + 1)..], AgentCapabilities.Of(resource.Text("userData")),
-                Convert.FromBase64String(resource.Text("userData") ?? "").AsSpan().IndexOf("put DiskUsedBytes"u8) >= 0));
+                script.AsSpan().IndexOf("put DiskUsedBytes"u8) >= 0)
+            {
+                ReportsMinutes = script.AsSpan().IndexOf("put SnapshotAgeMinutes"u8) >= 0,
+            });
         }
         inventory.Templates.Add(new(id, resource.AwsName, resource.Tags(), known?.CreatedAt ?? world.UtcNow, versions));
 

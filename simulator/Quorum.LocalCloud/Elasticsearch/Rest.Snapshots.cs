@@ -10,11 +10,14 @@ public sealed partial class Rest
     internal static readonly TimeSpan SnapshotDuration = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan SnapshotLimit = TimeSpan.FromMinutes(1);
 
-    private const int MostMetadataBytes = 1024;
+    private const int MostMetadataBytes = 1024, PlaceDigits = 15;
     private static readonly ElasticsearchVersion FirstWithoutIndexNames = new(8, 3, 0);
 
     /// <summary>The features that have a state here.</summary>
     private const string SecurityFeature = "security", KibanaFeature = "kibana";
+
+    /// <summary>The most objects that one listing has read. A real node reads one for each snapshot, whatever the page's size.</summary>
+    internal int MostSnapshotsRead { get; set; }
 
     private static IEnumerable<SnapshotRepository> FindRepositories(RestCall call, ClusterState state) =>
         call["repository"] is null or "_all" ? state.Repositories.Values : [Repository(call, state)];
@@ -35,7 +38,7 @@ public sealed partial class Rest
         var settings = RestCall.Flatten(json["settings"]).Where(each => each.Value is not null).ToDictionary(e => e.Key, e => e.Value!);
         foreach (var key in settings.Keys)
             if (key != where
-                && !(type == "s3" && key is "base_path" or "region" or "endpoint")
+                && !(type == "s3" && key is "base_path" or "region" or "endpoint" or "canned_acl")
                 && key is not ("readonly" or "compress" or "chunk_size" or "max_snapshot_bytes_per_sec" or "max_restore_bytes_per_sec"))
                 throw RestError.NotModelled(call, $"repository setting {key}");
         if (!settings.ContainsKey(where))
@@ -96,6 +99,14 @@ public sealed partial class Rest
         var isDescending = call.Query("order") == "desc";
         var placed = FindSnapshots(call, state).Select(each => (each.Repository, each.Snapshot, Place: PlaceOf(each)));
         var found = placed.OrderBy(each => each.Place, StringComparer.Ordinal).ToList();
+        if (call.Query("from_sort_value") is { } from)
+        {
+            if (call.Query("after") is not null) throw RestError.Invalid("can't use after and from_sort_value simultaneously");
+            if (isDescending) throw RestError.NotModelled(call, "from_sort_value with order=desc");
+            found.RemoveAll(each => string.CompareOrdinal(each.Place, from.PadLeft(PlaceDigits, '0')) < 0);
+        }
+
+        MostSnapshotsRead = Math.Max(MostSnapshotsRead, found.Count);
         if (isDescending) found.Reverse();
 
         var rest = call.Query("after") is { } after

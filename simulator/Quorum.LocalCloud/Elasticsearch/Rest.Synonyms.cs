@@ -17,7 +17,21 @@ public sealed partial class Rest
         new("GET", "/_synonyms/{name}", "cluster:admin/synonyms/get", FromState(ShowSynonymSet), "from size"),
         new("PUT", "/_synonyms/{name}", "cluster:admin/synonyms/put", PutSynonymSetAsync),
         new("DELETE", "/_synonyms/{name}", "cluster:admin/synonyms/delete", Change(DeleteSynonymSet)),
+        new("GET|POST", "/{index}/_reload_search_analyzers", "indices:admin/reload_analyzers", FromState(ReloadAnalyzers))
+        {
+            NeedsOpen = true,
+        },
+        new("POST", "/{index}/_cache/clear", "indices:admin/cache/clear", Here(call => OnCopies(call, _ => { })), "request")
+        {
+            NeedsOpen = true,
+        },
     ];
+
+    private object ReloadAnalyzers(RestCall call, ClusterState state)
+    {
+        var copies = Copies(state, call).Count(copy => model.CanRead(call.Node, copy));
+        return new { _shards = new { total = copies, successful = copies, failed = 0 }, reload_details = Array.Empty<object>() };
+    }
 
     private static object ListSynonymSets(RestCall call, ClusterState state)
     {

@@ -30,6 +30,12 @@ public sealed class SimulatedNodes : ITaskRuntime, IAsyncDisposable
     /// <inheritdoc cref="Rest.Writes"/>
     internal IReadOnlyDictionary<string, int> Writes => _rest.Writes;
 
+    /// <inheritdoc cref="Rest.MostSnapshotsRead"/>
+    internal int MostSnapshotsRead { get => _rest.MostSnapshotsRead; set => _rest.MostSnapshotsRead = value; }
+
+    /// <summary>Buckets of other regions and accounts, for an <c>s3</c> repository. They last as long as this process.</summary>
+    internal List<OtherBucket> OtherBuckets { get; } = [];
+
     internal IReadOnlyList<Route> Routes => _rest.Routes;
 
     public SimulatedNodes(World world, ElasticsearchOptions options)
@@ -241,10 +247,15 @@ public sealed class SimulatedNodes : ITaskRuntime, IAsyncDisposable
         var named = JsonNode.Parse(definition?.Spec.Document ?? "{}")?["taskRoleArn"];
         if (_world.Find<RoleStore>()?.Find($"{named}") is not { } role) return null;
         var arn = $"arn:aws:s3:::{bucket}";
-        var objects = $"{arn}/x";
+        var objects = folder == "" ? $"{arn}/x" : $"{arn}/{folder}/x";
+        var other = OtherBuckets.Find(each => each.Name == bucket);
+        var version = _runs.Values.First(run => run.Launch == launch).Node.Version;
+        if (other?.Serves(role, repository, version, _world.Region!) == false) return null;
+
         var may = new[] { ("s3:ListBucket", arn), ("s3:GetObject", objects), ("s3:PutObject", objects), ("s3:DeleteObject", objects) }
             .Where(right => !repository.IsReadOnly() || right.Item1 is "s3:ListBucket" or "s3:GetObject")
-            .All(right => role.May(right.Item1, right.Item2, new Dictionary<string, string>()) == Ruling.Allowed);
+            .All(right => other?.Allows(role, right.Item1, right.Item2)
+                ?? role.May(right.Item1, right.Item2, new Dictionary<string, string>()) == Ruling.Allowed);
         return may ? Path.Combine(_world.Folder, World.Buckets, bucket, Uri.EscapeDataString(folder).Replace(".", "%2E")) : null;
     }
 

@@ -9,17 +9,39 @@ namespace Quorum.LocalCloud.Elasticsearch;
 /// <summary>Takes the snapshots of lifecycle policies at their time and deletes the expired ones.</summary>
 public sealed class SlmSchedule(World world, ClusterModel model, SnapshotFiles files)
 {
+    private const string RetentionSchedule = "slm.retention_schedule", EachNight = "0 30 1 * * ?";
+
     private readonly Dictionary<(string Cluster, string Policy), long> _armed = [];
+    private readonly HashSet<string> _retaining = [];
 
     /// <summary>Called after each change of metadata: arms what is new or changed. Under the world's lock.</summary>
     public void Arm(ClusterState state)
     {
+        if (state.SlmPolicies.Count > 0 && _retaining.Add(state.Uuid)) Retain(state);
         foreach (var policy in state.SlmPolicies.Values)
         {
             if (_armed.GetValueOrDefault((state.Uuid, policy.Id)) == policy.Version) continue;
             _armed[(state.Uuid, policy.Id)] = policy.Version;
             After(state, policy);
         }
+    }
+
+    /// <summary>Retention is a task of its own. It goes by the policy's name in each snapshot, whichever cluster took it.</summary>
+    private void Retain(ClusterState state)
+    {
+        if (new Cron(state.Setting(RetentionSchedule) ?? EachNight).Next(world.UtcNow) is not { } next) return;
+        world.Queue.After(next - world.UtcNow, () =>
+        {
+            try
+            {
+                foreach (var policy in state.SlmPolicies.Values.Where(_ => state.SlmMode == "RUNNING").ToList()) Expire(state, policy);
+            }
+            catch (RestError)
+            {
+                // A real node only logs a deletion that has failed, and tries again the next time.
+            }
+            Retain(state);
+        });
     }
 
     private void After(ClusterState state, SlmPolicy policy)
@@ -35,7 +57,6 @@ public sealed class SlmSchedule(World world, ClusterModel model, SnapshotFiles f
                 try
                 {
                     Take(model, files, state, now, SnapshotName(now.Name, world.UtcNow));
-                    Expire(state, now);
                 }
                 catch (RestError failed)
                 {

@@ -15,7 +15,8 @@ internal sealed class SlotTimer(World world, SimulatedNodes nodes)
     /// <summary>A new instance's: images take no room here, and no load is simulated.</summary>
     private const int RootDiskPercent = 15, BorrowedCredits = 10, ProcessorPercent = 5;
 
-    private const int RealPeriodSeconds = 300;
+    private const int RealPeriodSeconds = 300, VeryOld = 99_999;
+    private const string Backup = "quorum-backup";
 
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(3);
 
@@ -52,8 +53,9 @@ internal sealed class SlotTimer(World world, SimulatedNodes nodes)
         OfSlot("DiskUsedPercent", 100.0 * node.Volume.UsedBytes / node.Volume.TotalBytes);
         OfSlot("HeapUsedPercent", Rest.HeapPercent);
         OfSlot("RejectedRequests", 0);
-        var isCurrent = world.Get<Inventory>().Templates.Find(template => template.Id == instance.TemplateId)?.Versions
-            .Find(version => version.Number == instance.TemplateVersion) is { ReportsBytes: true };
+        var script = world.Get<Inventory>().Templates.Find(template => template.Id == instance.TemplateId)?.Versions
+            .Find(version => version.Number == instance.TemplateVersion);
+        var isCurrent = script is { ReportsBytes: true };
         if (isCurrent)
         {
             OfSlot("DiskUsedBytes", node.Volume.UsedBytes);
@@ -68,12 +70,22 @@ internal sealed class SlotTimer(World world, SimulatedNodes nodes)
         OfCluster("UnassignedShards", health.Unassigned);
         OfCluster("MasterChanges", state.Elections - _elections.GetValueOrDefault(state.Uuid));
         _elections[state.Uuid] = state.Elections;
-        var snapshots = state.Repositories.Values.SelectMany(repository => repository.Snapshots);
-        if (snapshots.Where(IsAskedFor).Max(snapshot => snapshot.EndedAt) is { } last)
-            OfCluster("SnapshotAgeHours", Math.Floor((world.Queue.Now - last).TotalHours));
+        var reportsMinutes = script is { ReportsMinutes: true };
+        if (AgeOf("quorum") is { } age)
+        {
+            OfCluster("SnapshotAgeHours", Math.Floor(age.TotalHours));
+            if (reportsMinutes) OfCluster("SnapshotAgeMinutes", Math.Floor(age.TotalMinutes));
+        }
+
+        if (reportsMinutes && state.Repositories.ContainsKey(Backup))
+            OfCluster("BackupAgeMinutes", Math.Floor(AgeOf(Backup)?.TotalMinutes ?? VeryOld));
         if (!isCurrent) return;
         OfCluster("WriteBlocks", state.Indices.Count(index => index.ReadOnlyAllowDelete));
         OfCluster("ShardsPerNode", (health.Active + health.Unassigned) / Math.Max(1, health.DataNodes));
+
+        TimeSpan? AgeOf(string repository) => world.Queue.Now - state.Repositories.GetValueOrDefault(repository)?.Snapshots
+            .Where(snapshot => IsAskedFor(snapshot, reportsMinutes ? $"{repository}-" : "quorum-nightly"))
+            .Max(snapshot => snapshot.EndedAt);
 
         void OfCluster(string metric, double value) => Put(Alarm.MetricKey("Quorum", metric, [("Cluster", instance.Cluster)]), value);
         void OfSlot(string metric, double value) =>
@@ -87,10 +99,11 @@ internal sealed class SlotTimer(World world, SimulatedNodes nodes)
     }
 
     /// <summary>The slot's script asks only for the snapshots that Quorum takes of the whole cluster.</summary>
-    private static bool IsAskedFor(Snapshot snapshot)
+    /// <param name="policies">The beginning of their policies' names.</param>
+    private static bool IsAskedFor(Snapshot snapshot, string policies)
     {
         string[] scratch = ["quorum-drill-", "quorum-refill-", "quorum-before-restore-"];
-        return snapshot.Policy is null or "quorum-nightly" && Begins("quorum-") && !scratch.Any(Begins);
+        return snapshot.Policy?.StartsWith(policies, StringComparison.Ordinal) != false && Begins("quorum-") && !scratch.Any(Begins);
 
         bool Begins(string start) => snapshot.Name.StartsWith(start, StringComparison.Ordinal);
     }

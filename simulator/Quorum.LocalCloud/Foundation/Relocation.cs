@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
+using Quorum.Models.Ecs;
 
 namespace Quorum.LocalCloud.Foundation;
 
@@ -58,7 +59,7 @@ internal sealed partial class Relocation
         // The request that made a definition is stored as JSON within a string.
         JsonValue value when value.TryGetValue(out string? text) => value.GetPath() == "$.Spec.Document"
             ? Rewritten(JsonNode.Parse(text))?.ToJsonString()
-            : WithFolder(WithAddresses(WithPort(text))),
+            : WithBackups(WithFolder(WithAddresses(WithPort(text)))),
         _ => node?.DeepClone(),
     };
 
@@ -66,6 +67,9 @@ internal sealed partial class Relocation
         FormerFolders.FirstOrDefault(former => text.StartsWith(former + Path.DirectorySeparatorChar, StringComparison.Ordinal)) is { } found
             ? _here.Folder + text[found.Length..]
             : text;
+
+    private string WithBackups(string text) =>
+        FormerFolders.Select(LaunchMount.BackupsBeside).Contains(text) ? LaunchMount.BackupsBeside(_here.Folder) : text;
 
     // Port 0 stands for one that is not known yet.
     private string WithPort(string text) => _here.Port == 0 ? text : RegistryPort.Replace(text, $"{_here.Port}");

@@ -13,7 +13,11 @@ namespace Quorum.LocalCloud.Resources;
 /// <param name="Capabilities">What its ECS agent registers; null when that is not known.</param>
 /// <param name="ReportsBytes">Whether its start-up script has <c>DiskUsedBytes</c> and the metrics that came with it.</param>
 public sealed record TemplateVersion(
-    long Number, string Content, string Type, string ImageId, string Profile, string[]? Capabilities = null, bool ReportsBytes = false);
+    long Number, string Content, string Type, string ImageId, string Profile, string[]? Capabilities = null, bool ReportsBytes = false)
+{
+    /// <summary>Whether its start-up script tells the age of each repository's snapshots in minutes.</summary>
+    public bool ReportsMinutes { get; init; }
+}
 
 /// <param name="Versions">From 1; the last one is the default, as infra/ wants it.</param>
 public sealed record InventoryTemplate(

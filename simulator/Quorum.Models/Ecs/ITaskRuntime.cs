@@ -106,17 +106,22 @@ public sealed record LaunchMount(string SourcePath, string ContainerPath, bool R
 
     private const string SnapshotFolder = "snapshots";
 
+    /// <summary>The backup buckets lie outside the folders of all profiles, so that they outlive each embedded AWS.</summary>
+    public static string BackupsBeside(string profileFolder) => Path.GetFullPath(Path.Combine(profileFolder, "..", "..", "backups"));
+
     /// <summary>
-    /// Folder of this machine behind the path: the slot's volume, or the snapshots that all slots share. There is no other. The engine runs
+    /// Folder of this machine behind the path: the slot's volume, the snapshots or the backups. There is no other. The engine runs
     /// as root, so a container could change whatever else it mounts. For the same reason the answer is never the caller's own text.
     /// </summary>
     /// <exception cref="UnauthorizedAccessException">It is another path, or the folder was replaced by a link.</exception>
     public string HostFolder(string volumePath)
     {
         var snapshots = Path.GetFullPath(Path.Combine(volumePath, "..", "..", SnapshotFolder));
+        var backups = BackupsBeside(Path.GetDirectoryName(snapshots)!);
         var folder = SourcePath == DataPath ? volumePath
             : SourcePath == snapshots ? snapshots
-            : throw Refused($"a slot of the embedded AWS has only {DataPath} and {snapshots}");
+            : SourcePath == backups ? backups
+            : throw Refused($"a slot of the embedded AWS has only {DataPath} and {snapshots}, and {backups} for a backup bucket");
         return new DirectoryInfo(folder).LinkTarget is { } target ? throw Refused($"{folder} is a link to {target}") : folder;
     }
 

@@ -26,8 +26,14 @@ public interface IRecover : ILocalCloud
 
     [Parameter(
         "RestoreData: another cluster's name, BUCKET/FOLDER/@REGION, "
-        + "or a folder of this cluster's bucket, e.g. moved/")]
+        + "a folder of this cluster's bucket, e.g. moved/, or 'backup' for the backupBucket")]
     sealed string? RestoreFrom => TryGetValue(() => RestoreFrom);
+
+    [Parameter("RestoreData: take the last snapshot that ended before this time, e.g. 2027-01-31T14:05Z")]
+    sealed string? RestoreBefore => TryGetValue(() => RestoreBefore);
+
+    [Parameter("RestoreData: first delete this cluster's indices and data streams, for those of --restore-from; needs --confirm")]
+    sealed bool RestoreReplace => TryGetValue<bool?>(() => RestoreReplace) ?? false;
 
     [Parameter("MoveIn: the bucket, folder and region of the old cluster's snapshots, e.g. my-backups/prod/@eu-west-1")]
     sealed string? MoveFrom => TryGetValue(() => MoveFrom);

@@ -123,6 +123,8 @@ internal sealed class TargetCommands(BuildInput input)
         RestoreFeatures: Text(nameof(IRecover.RestoreFeatures)),
         RestorePrefix: Text(nameof(IRecover.RestorePrefix)),
         RestoreFrom: Text(nameof(IRecover.RestoreFrom)),
+        RestoreBefore: Text(nameof(IRecover.RestoreBefore)),
+        RestoreReplace: input.IsOn(nameof(IRecover.RestoreReplace)),
         Confirm: Text(nameof(IDestroy.Confirm)));
 
     public MoveInCommand MoveIn => new(

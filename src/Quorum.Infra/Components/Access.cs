@@ -196,6 +196,7 @@ public sealed class Access : Part
         Allow("ObjectsOfTheSnapshotBucketOnly",
             "s3:AbortMultipartUpload DeleteObject GetObject ListMultipartUploadParts PutObject", [$"{bucketArn}/*"]),
         .. When(keyArn.Length > 0, Allow("SnapshotsAreEncrypted", "kms:Decrypt GenerateDataKey", [keyArn])),
+        .. BackupRights.Of(Config)?.OfTheNodes ?? [],
         .. When(Config.RestoreFrom.Count > 0,
             Allow("ReadsOtherClustersSnapshots", "s3:GetBucketLocation GetObject ListBucket",
                 [.. Config.RestoreFrom.SelectMany(BucketAndObjects).Distinct()])),

@@ -74,6 +74,7 @@ public sealed class Cluster : ComponentResource
 
         if (config.AlarmEmails.Count > 0) Outputs["alarmEmails"] = string.Join(',', config.AlarmEmails);
         if (config.IgnoreTags.Count > 0) Outputs["ignoredTags"] = config.IgnoreTags.ToArray();
+        if (config.Snapshots != SnapshotPlan.Default) Outputs[SnapshotPlan.Output] = config.Snapshots.ToOutput();
 
         if (config.Kibana)
         {

@@ -1,6 +1,7 @@
 using Pulumi;
 using Pulumi.Aws.CloudWatch;
 using Quorum.Infra.Alarms;
+using Quorum.Infra.Config;
 using Quorum.Infra.Kibana;
 
 namespace Quorum.Infra.Components;
@@ -22,7 +23,7 @@ public sealed class Observability : Part
     private const int SlotDownMinutes = 5, CreditReports = 3;
     private const int BusyQuarters = 3, BusyPercent = 80, BusyMasterPercent = 50;
     private const int KibanaDownReports = 2;
-    private const string Test = "test";
+    private const string Test = "test", SnapshotAgeMinutes = "SnapshotAgeMinutes";
 
     /// <summary>This is half an hour at full load. A new instance has no credits, and borrows a few to start.</summary>
     private const int BorrowedCreditsPerCpu = 30;
@@ -66,7 +67,7 @@ public sealed class Observability : Part
         AddDashboard();
         if (config.AlarmEmails.Count > 0) mails = new(config, this);
         if (AlarmTopic.Notified(config).Any()) AddTestAlarm();
-        foreach (var watched in ClusterMetrics) Alarm(watched, slot: null);
+        foreach (var watched in ClusterMetrics.Concat(SnapshotMetrics())) Alarm(watched, slot: null);
         if (config.Kibana) WatchKibana();
         RegisterOutputs();
     }
@@ -89,6 +90,17 @@ public sealed class Observability : Part
         WatchCredits(slot);
     }
 
+    /// <summary>The alarm <c>snapshot-age</c> stays beside these, because only it fires when nothing is reported.</summary>
+    private IEnumerable<Watched> SnapshotMetrics()
+    {
+        var plan = Config.Snapshots;
+        if (!plan.Own.IsNightly) yield return Age("snapshot-late", SnapshotAgeMinutes, plan.Own);
+        if (plan.Bucket is not null) yield return Age("backup-late", "BackupAgeMinutes", plan.Backup);
+
+        static Watched Age(string name, string metric, SnapshotSchedule schedule) =>
+            new(name, metric, schedule.AllowedAge.TotalMinutes, Report, Periods: 3, "Minimum", Unknown);
+    }
+
     private LogGroup AddLogGroup(Encryption encryption)
     {
         var args = new LogGroupArgs
@@ -103,7 +115,9 @@ public sealed class Observability : Part
 
     private void AddDashboard()
     {
-        var clusterGraphs = ClusterMetrics.Select(each => (each.Metric, each.Statistic, "Cluster"));
+        var clusterGraphs = ClusterMetrics.Concat(SnapshotMetrics())
+            .Select(each => (each.Metric, each.Statistic, "Cluster"))
+            .Union([(SnapshotAgeMinutes, "Minimum", "Cluster")]);
         var slotGraphs = SlotMetrics
             .Select(each => (each.Metric, each.Statistic, "Cluster,Slot"))
             .Append((DiskUsedBytes, "Maximum", "Cluster,Slot"));

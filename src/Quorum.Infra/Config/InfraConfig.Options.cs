@@ -175,6 +175,34 @@ public sealed partial record InfraConfig
         Quiet = true)]
     internal IReadOnlyList<string> BootCommands { get; init; } = [];
 
+    [Option("time between [snapshots](snapshots.md), from `15m` to `12h`", Example = "30m", Quiet = true)]
+    [Matches(SnapshotSchedule.IntervalForm, SnapshotSchedule.Intervals)]
+    public string SnapshotInterval { get; init; } = SnapshotSchedule.Nightly;
+
+    [Option("how long snapshots are kept", Quiet = true)]
+    [Range(2, 3650)]
+    public int SnapshotDays { get; init; } = 14;
+
+    [Option("bucket and region of [a second repository](backups.md)", Example = "acme-backups@eu-west-3", Quiet = true)]
+    [Matches(Config.BackupBucket.Form, "a bucket's name and its region, e.g. acme-backups@eu-west-3")]
+    public string BackupBucket { get; init; } = "";
+
+    [Option(
+        "ARN of the KMS key that encrypts that bucket",
+        Example = "arn:aws:kms:eu-west-3:222222222222:key/backups",
+        Needs = "backupBucket",
+        Quiet = true)]
+    [Matches(KeyArn, "the ARN of a key, not of an alias")]
+    public string BackupKey { get; init; } = "";
+
+    [Option("time between snapshots in that bucket", Example = "6h", Needs = "backupBucket", Quiet = true)]
+    [Matches(SnapshotSchedule.IntervalForm, SnapshotSchedule.Intervals)]
+    public string BackupInterval { get; init; } = "30m";
+
+    [Option("how long they are kept there", Needs = "backupBucket", Quiet = true)]
+    [Range(2, 3650)]
+    public int BackupDays { get; init; } = 30;
+
     [Option("how long superseded snapshot files stay")]
     [Range(1, 3650)]
     public int SnapshotVersionDays { get; init; } = 30;

@@ -49,6 +49,8 @@ public sealed partial record InfraConfig
 
     public string SnapshotBucket => $"{ClusterName}-snapshots-{AccountId}-{Region}";
 
+    internal SnapshotPlan Snapshots => SnapshotPlan.Of(this);
+
     /// <summary>IAM names are global to the account, so they carry the region.</summary>
     public string RoleName(string role) => $"{ClusterName}-{Region}-{role}";
 

@@ -18,7 +18,7 @@ internal static partial class InfraConfigValidator
     private const int ArnRegion = 3, ArnAccount = 4;
 
     /// <summary>The permissions boundary names each source, and IAM limits a boundary to 6144 characters.</summary>
-    private const int MaxRestoreSources = 2;
+    private const int MaxRestoreSources = 2, MaxSourceBesideBackup = 128;
 
     private const string BucketOrFolder = @"^(?!.{256})[a-z0-9][a-z0-9.-]{1,61}[a-z0-9](/[A-Za-z0-9_.=-]+)*/?\z";
     internal const string KeyArn = @"^arn:aws[a-z-]*:kms:[a-z0-9-]+:[0-9]{12}:key/[A-Za-z0-9-]+\z";
@@ -47,6 +47,7 @@ internal static partial class InfraConfigValidator
         HttpsCertificate,
         KmsKey,
         RestoreSources,
+        Backup,
         AlarmTopic,
         AlarmEmails,
         PermissionsBoundary,
@@ -172,6 +173,24 @@ internal static partial class InfraConfigValidator
             AreFew(config.RestoreKeys, KeyArn),
             "restoreKeys", string.Join(',', config.RestoreKeys),
             $"ARNs of up to {MaxRestoreSources} keys that encrypt the buckets of restoreFrom");
+    }
+
+    private static IEnumerable<Rule> Backup(InfraConfig config)
+    {
+        if (config.Snapshots.Bucket is not { } bucket) yield break;
+
+        yield return new(
+            bucket.Name != config.SnapshotBucket,
+            "backupBucket", config.BackupBucket,
+            "another bucket than the cluster's own, in another region or account");
+        yield return new(
+            !Is(config.BackupKey, KeyArn) || PartOf(config.BackupKey, ArnRegion) == bucket.Region,
+            "backupKey", config.BackupKey,
+            $"a key of {bucket.Region}, where the bucket is");
+        yield return new(
+            config.RestoreFrom is [] or [{ Length: <= MaxSourceBesideBackup }] && config.RestoreKeys.Count <= 1,
+            "restoreFrom", string.Join(',', config.RestoreFrom),
+            $"one source of up to {MaxSourceBesideBackup} characters and one key, because backupBucket takes the room of the second");
     }
 
     private static IEnumerable<Rule> AlarmTopic(InfraConfig config)

@@ -68,24 +68,41 @@ report_cluster() {
   put WriteBlocks "$(grep -oE '"(6|12|13)":\{"description"' <<<"$blocks" | wc -l)" Count
 }
 
-# Only a whole snapshot counts: a complete one of the nightly policy or of the target Snapshot. Without one, the alarm fires on silence.
-report_snapshot() {
-  local listed ended written names='quorum-*,-quorum-drill-*,-quorum-refill-*,-quorum-before-restore-*'
-  local newest='slm_policy_filter=quorum-nightly,_none&order=desc&size=20'
+# Prints the age in minutes of a repository's newest whole snapshot: a complete one of its policies or of the target Snapshot.
+# A listing reads one object for each snapshot that it returns, so it looks back no further than it must.
+snapshot_age() {
+  local hours listed ended names='quorum-*,-quorum-drill-*,-quorum-refill-*,-quorum-before-restore-*'
   local fields='snapshots.state,snapshots.include_global_state,snapshots.end_time_in_millis'
+  local query="slm_policy_filter=$1-*,_none&filter_path=$fields&from_sort_value"
+  for hours in 3 27 9999; do
+    listed=$(ask "_snapshot/$1/$names?$query=$(($(date +%s) - hours * 3600))000" 2>"$SEEN/refusal") || return 1
+    ended=$(tr '}' '\n' <<<"$listed" | grep '"SUCCESS"' | grep ':true' | grep -oE '[0-9]{4,}' | sort -n | tail -n 1) || continue
+    echo $((($(date +%s) - ended / 1000) / 60))
+    return
+  done
+}
+
+# Without a whole snapshot, the alarm fires on silence.
+report_snapshot() {
+  local age written
   if [[ ! -e $SEEN/elected ]]; then return; fi
-  if listed=$(ask "_snapshot/quorum/$names?$newest&filter_path=$fields" 2>"$SEEN/refusal"); then
-    ended=$(tr '}' '\n' <<<"$listed" | grep '"SUCCESS"' | grep ':true' | grep -oE '[0-9]{4,}' | sort -n | tail -n 1) || return 0
-    ended=$((ended / 1000))
-  elif grep -q 'error: 403' "$SEEN/refusal"; then
+  if ! age=$(snapshot_age quorum); then
+    grep -q 'error: 403' "$SEEN/refusal" || { cat "$SEEN/refusal" >&2 && return 1; }
     # An earlier release's role may not list snapshots. The bucket tells when any snapshot last changed.
     written=$(aws s3api head-object --region "$REGION" --bucket "$SNAPSHOT_BUCKET" --key "$SNAPSHOT_KEY" --query LastModified --output text)
-    ended=$(date -d "$written" +%s)
-  else
-    cat "$SEEN/refusal" >&2
-    return 1
+    age=$((($(date +%s) - $(date -d "$written" +%s)) / 60))
   fi
-  put SnapshotAgeHours "$((($(date +%s) - ended) / 3600))" None
+  if [[ -z $age ]]; then return; fi
+  put SnapshotAgeHours "$((age / 60))" None
+  put SnapshotAgeMinutes "$age" None
+}
+
+# Most clusters have no second repository, so silence fires no alarm. One that is empty or cannot be read counts as very old.
+report_backup() {
+  local age
+  if [[ ! -e $SEEN/elected ]]; then return; fi
+  if ! age=$(snapshot_age quorum-backup) && grep -qE 'error: 40[34]' "$SEEN/refusal"; then return; fi
+  put BackupAgeMinutes "${age:-99999}" None
 }
 
 # The sum of the numbers of one name in some JSON.
@@ -154,7 +171,7 @@ if [[ -s $ROOT/etc/quorum-proxy ]]; then
 fi
 install -d -m 0700 "$SEEN"
 failed=''
-for part in login cluster node instance snapshot volume; do
+for part in login cluster node instance snapshot backup volume; do
   timeout -k 1 "$PART_SECONDS" bash "$0" "$part" || failed+=" $part"
 done
 if [[ -n $failed ]]; then

@@ -204,6 +204,7 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
             formedAt)
         {
             AcceptsZeroReplicas = context.Settings.SkipRules.Contains(CopyRules.ZeroReplicasName),
+            Snapshots = cluster.Infra.SnapshotPlan,
         };
         return (cluster.Connect(login, await nodes), expected);
 

@@ -108,6 +108,17 @@ public sealed class ProvisionedCluster(StageContext context, InfraOutputs infra)
     internal async Task<ClusterSnapshots> SnapshotsAsync(ClusterUse use, CancellationToken cancellation) =>
         new(await ClientAsync(use, cancellation), RepositoryGoal.For(context.Settings, Infra), context.Clock);
 
+    /// <summary>Returns the snapshots of the cluster's own repository, and then those of the second one if it has one.</summary>
+    internal async Task<List<ClusterSnapshots>> RepositoriesAsync(ClusterUse use, CancellationToken cancellation)
+    {
+        var own = await SnapshotsAsync(use, cancellation);
+        if (Infra.SnapshotPlan.Bucket is null) return [own];
+
+        var uuid = await Site.Store.ReadBootstrappedAsync(cancellation)
+            ?? throw new StageException($"{Infra.ClusterName} has not formed yet, so it has no snapshots.", Advice.Deploy);
+        return [own, new(await ClientAsync(use, cancellation), RepositoryGoal.ForBackup(context.Settings, Infra, uuid)!, context.Clock)];
+    }
+
     /// <summary>Reads the cluster as a roll sees it. It changes nothing.</summary>
     public Task<Observation> ObserveAsync(CancellationToken cancellation) =>
         ObserveAsync(PresentGoal, ClusterUse.Deploy, cancellation);

@@ -1,5 +1,6 @@
 using Quorum.Clients.Aws;
 using Quorum.Cluster;
+using Quorum.Cluster.Declarations;
 using Quorum.Elasticsearch;
 using Quorum.Features.Renewal;
 using Quorum.Features.Roll;
@@ -153,6 +154,9 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
                 var snapshots = await cluster.SnapshotsAsync(ClusterUse.Deploy, cancellation);
                 outcome = await new CutSnapshot(snapshots).ReplaceAsync(outcome, progress, cancellation);
             }
+
+            // Without a master before, the nodes have started at once.
+            if (_before?.Master is null or "") outcome = await new SynonymReload(cluster).AddToAsync(outcome, cancellation);
 
             return new(outcome, new(report, _before, proved));
         }

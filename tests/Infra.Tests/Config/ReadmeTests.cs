@@ -41,7 +41,7 @@ public sealed class ReadmeTests
     [Fact]
     public async Task Outputs_EveryOne_IsListed()
     {
-        var outputs = (await (Configs.Full with { Kibana = true, IgnoreTags = ["Backup"] }).GraphAsync()).Outputs;
+        var outputs = (await (Configs.Full with { Kibana = true, IgnoreTags = ["Backup"], SnapshotDays = 30 }).GraphAsync()).Outputs;
         var made = outputs.EnumerateObject().Concat(outputs.GetProperty("slots")[0].EnumerateObject()).Select(output => output.Name);
         var listed = Find("`([A-Za-z]+)`", Text[Text.IndexOf("## Stack outputs")..]).Select(word => word[1].Value);
         Assert.Equal(made.Distinct().Order(StringComparer.Ordinal), listed.Distinct().Order(StringComparer.Ordinal));

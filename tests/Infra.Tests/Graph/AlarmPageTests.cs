@@ -8,7 +8,8 @@ public sealed class AlarmPageTests
     private const string AlarmType = "aws:cloudwatch/metricAlarm:MetricAlarm";
     private const string Mark = "<!-- The rest is written from AlarmText.cs by AlarmPageTests. -->\n";
 
-    private static readonly Quorum.Infra.InfraConfig All = Configs.Full with { Kibana = true };
+    private static readonly Quorum.Infra.InfraConfig All =
+        Configs.Full with { Kibana = true, SnapshotInterval = "30m", BackupBucket = "acme-backups@eu-west-3" };
 
     [Fact]
     public async Task Description_OfEveryAlarm_HasAHeadlineAndStepsWithinTheLimitOfAws()

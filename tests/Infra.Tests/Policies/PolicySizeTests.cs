@@ -28,16 +28,17 @@ public sealed class PolicySizeTests
         Tags = new Dictionary<string, string> { ["Owner"] = "search" },
     };
 
-    public static MatrixTheoryData<string, bool, bool> Shapes { get; } = new(
-        ["aws", "own", $"arn:aws:kms:{Region}:000000000000:key/mrk-{new string('0', 32)}"], [false, true], [false, true]);
+    public static MatrixTheoryData<string, bool, bool, bool> Shapes { get; } = new(
+        ["aws", "own", $"arn:aws:kms:{Region}:000000000000:key/mrk-{new string('0', 32)}"], [false, true], [false, true], [false, true]);
 
     [Theory]
     [MemberData(nameof(Shapes))]
-    public async Task Policies_WithTheLongestNamesAndRealIds_LeaveRoom(string key, bool ownNetwork, bool kibana)
+    public async Task Policies_WithTheLongestNamesAndRealIds_LeaveRoom(string key, bool ownNetwork, bool kibana, bool backup)
     {
         var config = Longest with { KmsKey = key };
         if (ownNetwork) config = config with { VpcId = "", SubnetIds = [] };
         if (kibana) config = config with { Kibana = true, RepositoryName = config.RepositoryName["/kibana".Length..] };
+        if (backup) config = WithTheLongestBackup(config);
         Assert.Empty(config.Validate());
 
         var sizes = Sizes(await WithRealIdsAsync(config)).ToList();
@@ -46,6 +47,14 @@ public sealed class PolicySizeTests
         var tight = sizes.Where(size => size.Length > size.Limit - (size.Limit / FreeShare));
         Assert.Equal("", string.Join("; ", tight.Select(size => $"{size.Name} has {size.Length} of {size.Limit}")));
     }
+
+    private static InfraConfig WithTheLongestBackup(InfraConfig config) => config with
+    {
+        BackupBucket = $"{new string('c', 63)}@{Region}",
+        BackupKey = $"arn:aws:kms:{Region}:000000000000:key/mrk-{new string('c', 32)}",
+        RestoreFrom = [config.RestoreFrom[0][..128]],
+        RestoreKeys = [config.RestoreKeys[0]],
+    };
 
     /// <summary>Finds the policies by their content, so that a new kind fails until its limit is written down here.</summary>
     private static IEnumerable<(string Name, int Length, int Limit)> Sizes(ResourceGraph graph) =>

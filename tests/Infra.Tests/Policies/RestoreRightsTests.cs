@@ -42,6 +42,18 @@ public sealed class RestoreRightsTests
     }
 
     [Fact]
+    public void Source_WhoseRegionNobodyHasTold_GetsTheOneThatS3Names()
+    {
+        var untold = new RestoreSource("my-backups/prod/", Moving);
+        var told = new RestoreSource("my-backups/prod/@eu-west-1", Moving);
+
+        Assert.Equal("my-backups", untold.BucketWithoutRegion);
+        Assert.Equal(told.Repository.Settings, untold.In("eu-west-1").Repository.Settings);
+        Assert.Null(new RestoreSource("quorum-prod", Second).BucketWithoutRegion);
+        Assert.Null(new RestoreSource("moved/", Second).BucketWithoutRegion);
+    }
+
+    [Fact]
     public async Task Source_IsAccepted_ExactlyWhereTheNodesMayRead()
     {
         var policies = await RolePolicies.ReadAsync(Moving.Infra);

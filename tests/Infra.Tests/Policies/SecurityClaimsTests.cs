@@ -50,7 +50,7 @@ public sealed class SecurityClaimsTests
         slotsPerZone=3 dedicatedMasters=false instanceType=m6i.xlarge volumeSize=200 volumeIops=4000 volumeThroughput=250
         masterVolumeSize=30 natGateways=one interfaceEndpoints=false containerInsights=false loadBalancer=false bastion=false
         logRetentionDays=60 kmsKey=aws permissionsBoundary=off snapshotVersionDays=60 alarmTopicArn= alarmEmails=
-        repositoryName=other/elasticsearch createGitHubProvider=false httpsCertificate=/team/https
+        repositoryName=other/elasticsearch createGitHubProvider=false httpsCertificate=/team/https snapshotDays=90 backupDays=90
         nodeGroups={"master":{},"hot":{"Roles":"data","InstanceType":"r7g.large"}}
         keptSlots={"leaving":[],"volumes":[],"seeds":["es-a1"],"targets":[],"newProcessor":[]}
         """;
@@ -74,7 +74,8 @@ public sealed class SecurityClaimsTests
             var after = others.TryGetValue(key.Name, out var other) ? key.Set(before, other)! : before.WithExample(key);
             var (first, second) = (await before.GraphAsync(), await after.GraphAsync());
             var diff = GraphDiff.Between(first, second);
-            if (key.Name is "kibanaHost" or "kibanaTargetGroup") Assert.NotEqual($"{first.Outputs}", $"{second.Outputs}");
+            if (key.Name is "kibanaHost" or "kibanaTargetGroup" or "snapshotDays" or "backupDays")
+                Assert.NotEqual($"{first.Outputs}", $"{second.Outputs}");
             else Assert.False(diff.IsEmpty, key.Name);
             var touched = diff.Added.Concat(diff.Removed).Concat(diff.Changed.Select(pair => pair.Key));
             if (touched.Any(resource => ProvisioningRights.ByHand.Contains(resource.Type))) needing.Add(key.Name);

@@ -268,7 +268,7 @@ public sealed class SlotScriptTests : IDisposable
         new[]
         {
             "ClusterStatus 1 None", "UnassignedShards 2 Count", "MasterChanges 1 Count", "ShardsPerNode 14 Count", "WriteBlocks 1 Count",
-            "SnapshotAgeHours 3 None",
+            "SnapshotAgeHours 3 None", "SnapshotAgeMinutes 180 None", "BackupAgeMinutes 180 None",
         })]
     [InlineData("es-b1", new string[0])]
     public void Report_OfARunningNode_SaysWhatTheAlarmsWatch(string master, string[] ofTheCluster)
@@ -328,11 +328,12 @@ public sealed class SlotScriptTests : IDisposable
 
     /// <param name="snapshots">Each with its state, whether it has the global state, and the hour that it ended.</param>
     [Theory]
-    [InlineData("PARTIAL true 99, SUCCESS false 98, IN_PROGRESS true 0, SUCCESS true 70, SUCCESS true 40", "30")]
-    [InlineData("PARTIAL true 99, FAILED true 98", null)]
-    [InlineData("403", "99")]
-    [InlineData("500", null)]
-    public void Report_OfTheSnapshotAge_CountsOnlyWholeSnapshots(string snapshots, string? hours)
+    [InlineData("PARTIAL true 99, SUCCESS false 98, IN_PROGRESS true 0, SUCCESS true 70, SUCCESS true 40", "30", "1800")]
+    [InlineData("PARTIAL true 99, FAILED true 98", null, "99999")]
+    [InlineData("403", "99", null)]
+    [InlineData("404", null, null)]
+    [InlineData("500", null, "99999")]
+    public void Report_OfTheSnapshotAge_CountsOnlyWholeSnapshots(string snapshots, string? hours, string? minutesOfTheBackup)
     {
         Run();
         Stub("docker", "exit 0");
@@ -356,7 +357,9 @@ public sealed class SlotScriptTests : IDisposable
 
         var age = Reported().Find(metric => metric.StartsWith("SnapshotAgeHours", StringComparison.Ordinal));
         Assert.Equal(hours, age?.Split(' ')[1]);
-        Assert.Equal(status == 500, run.Code != 0);
+        var ofTheBackup = Reported().Find(metric => metric.StartsWith("BackupAgeMinutes", StringComparison.Ordinal));
+        Assert.Equal(minutesOfTheBackup, ofTheBackup?.Split(' ')[1]);
+        Assert.Equal(status is 404 or 500, run.Code != 0);
 
         static string Listed(string snapshot)
         {

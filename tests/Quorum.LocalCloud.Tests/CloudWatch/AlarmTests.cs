@@ -23,6 +23,8 @@ public sealed class AlarmTests
         ["UnassignedShards"] = (0, 1),
         ["MasterChanges"] = (0, 1),
         ["SnapshotAgeHours"] = (20, 27),
+        ["SnapshotAgeMinutes"] = (120, 121),
+        ["BackupAgeMinutes"] = (120, 121),
         ["GroupInServiceInstances"] = (1, 0),
         ["DiskUsedPercent"] = (70, 81),
         ["HeapUsedPercent"] = (75, 90),
@@ -48,6 +50,8 @@ public sealed class AlarmTests
             Region = "eu-west-1",
             AccountId = "000000000000",
             InstanceType = "t3.medium",
+            SnapshotInterval = "30m",
+            BackupBucket = "acme-backups@eu-west-3",
         };
         var alarms = JsonNode.Parse(await GraphExport.ExportAsync(config, "dev"))!["resources"]!.AsArray()
             .Where(resource => $"{resource!["type"]}" == "aws:cloudwatch/metricAlarm:MetricAlarm")

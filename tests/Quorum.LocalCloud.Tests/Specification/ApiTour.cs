@@ -136,6 +136,7 @@ internal sealed class ApiTour(RecordedCluster cluster)
         }
         await Call(() => Client.SynonymSetNamesAsync(default));
         await Call(() => Client.SynonymSetAsync("words", default));
+        await Call(() => Client.ReloadSynonymsAsync(["books"], default));
         await Call(() => Client.StoredScriptsAsync(default));
         await Call(() => Client.SimulateAsync("/_index_template", Json(Template.Replace("500", "501")), default));
         var trial = Json($$$"""{"pipeline":{{{Pipeline}}},"docs":[{"_source":{}}]}""");
@@ -170,6 +171,7 @@ internal sealed class ApiTour(RecordedCluster cluster)
         await Call(() => Client.SnapshotsUnderWayAsync(default));
         await Call(() => Client.RunningSnapshotsAsync(default));
         await Call(() => Client.SnapshotHeadsAsync("backup", "first", default).ToListAsync().AsTask());
+        await Call(() => Client.SnapshotHeadsSinceAsync("backup", DateTimeOffset.UnixEpoch, default));
         await Call(() => Client.ContentsOfAsync("backup", "first", default).ToListAsync().AsTask());
         await Call(() => Client.SnapshotsAsync("backup", default));
         await Call(() => Client.SnapshotContentsAsync("backup", "first", default));
@@ -184,6 +186,7 @@ internal sealed class ApiTour(RecordedCluster cluster)
         await MendingAsync();
         await Call(() => Client.PutSlmPolicyAsync(new("yearly", "<y-{now/d}>", "0 0 0 1 1 ? 2099", "backup", "30d", 1, 5, null), default));
         await Call(() => Client.SlmPolicyAsync("yearly", default));
+        await Call(() => Client.SlmPoliciesAsync(default));
         await Call(() => Client.SlmStatusAsync(default));
         await cluster.SucceedAsync("PUT", "/_slm/policy/yearly/_execute");
         await SnapshotsEndAsync();

@@ -105,7 +105,7 @@ internal sealed class ExpiryTrial(Lab lab, ExpirySituation situation, SavedState
         {
             // Without the CA's key no command renews anything, so a smoke test at its end rightly fails.
             var run = await lab.RunAsync(situation.Command);
-            Require(run.Succeeded || run.Output.Contains("Smoke failed: tls-expiry", StringComparison.Ordinal), run.Output);
+            Require(run.Succeeded || run.Output.Contains(" failed: tls-expiry", StringComparison.Ordinal), run.Output);
         });
 
         var points = runner.Writes.Index()

@@ -1,5 +1,6 @@
 using Quorum.Aws;
 using Quorum.Foundation;
+using Quorum.Pipeline.Tests;
 using Quorum.Stories.Moving;
 using Quorum.Stories.Shippers;
 
@@ -52,6 +53,8 @@ internal static class Situations
             Others = [Shop],
         },
         new("restore-all", $"RestoreData {Confirmed}") { SetUp = LoseEverythingAsync, Others = ["Deploy", Shop] },
+        new("restore-replace", $"RestoreData --restore-from prod/ --restore-replace true {Confirmed}") { SetUp = CopyAnotherClusterAsync },
+        new("backup", "Deploy") { SetUp = Edit(lab => lab.PutOption("backupBucket", "acme-backups@eu-west-3")) },
         new("move-round", Move) { SetUp = lab => new MoveCases(lab, Notes).BeginAsync() },
         new("move-last", $"{Move} --move-last true") { SetUp = lab => new MoveCases(lab, Notes).BeginAsync() },
         new("move-give-up", $"MoveIn --move-give-up delete {Confirmed}") { SetUp = lab => new MoveCases(lab, Notes).BeginAsync() },
@@ -108,6 +111,13 @@ internal static class Situations
         await lab.MustAsync("Snapshot");
         await lab.SendAsync("DELETE", "/_index_template/events");
         await lab.SendAsync("DELETE", "/books");
+    }
+
+    /// <summary>A copy of the cluster's own snapshots plays the other cluster's. The cluster has an index that they lack.</summary>
+    private static async Task CopyAnotherClusterAsync(Lab lab)
+    {
+        lab.CopySnapshots("prod");
+        await lab.CreateIndexAsync("scratch");
     }
 
     private static async Task DeployAChangeAsync(Lab lab)

@@ -89,6 +89,9 @@ internal sealed class GeneratedMove
             Require(names > 0, "nothing was compared");
             Require(await GivingUpAsync() is null, "law 4: Status shows a move that has ended");
 
+            var health = await _here.GetAsync("/_cluster/health?wait_for_status=green&timeout=30s");
+            Require($"{health["status"]}" == "green", "the cluster stays yellow, so no roll could follow");
+
             bool IsNamed(IGrouping<string, string> alias) => !alias.Any(index => IsOf(part, index))
                 && last.Output.Contains($"{alias.Key} has another write index", StringComparison.Ordinal);
         }
@@ -102,6 +105,12 @@ internal sealed class GeneratedMove
         var open = indices.Where(index => !SameAnswers.IsClosed(index.Value)).Select(index => index.Value!["settings"]!).ToList();
         if (open.Exists(settings => settings[OldSide.AmazonsSetting] is not null)) staying.Add(OldSide.AmazonsSetting);
         staying.AddRange(open.Select(settings => settings["index.lifecycle.name"]?.ToString()).OfType<string>());
+
+        foreach (var (index, words) in _life.Differences.Where(each => IsOf(part, each.Index)))
+        {
+            var isTold = plan.Output.Split('\n').Any(line => line.Contains(index, StringComparison.Ordinal) && line.Contains(words));
+            Require(isTold, $"law 1: the first plan does not say \"{words}\" of {index}: {plan.Output}");
+        }
 
         foreach (var name in staying)
             Require(plan.Output.Contains(name, StringComparison.Ordinal), $"law 1: the first plan does not name {name}: {plan.Output}");

@@ -7,6 +7,8 @@ namespace Quorum.Stories.Moving;
 /// <param name="stem">Begins every name. The name of an index goes on with one of the <see cref="Parts"/>.</param>
 internal sealed class OldLife(PlainClient old, Random random, string stem)
 {
+    private const string ClusterSetting = "search.max_buckets";
+
     public static readonly string[] Parts = ["a", "b"];
 
     private readonly List<string> _open = [];
@@ -20,6 +22,9 @@ internal sealed class OldLife(PlainClient old, Random random, string stem)
 
     /// <summary>Names of things that the old cluster has from the beginning, and that no snapshot brings.</summary>
     public List<string> Unmovable { get; } = [];
+
+    /// <summary>Words that the first plan of a part must have, each with the index that it is about.</summary>
+    public List<(string Index, string Words)> Differences { get; } = [];
 
     public IReadOnlyList<string> Open => _open;
 
@@ -45,6 +50,10 @@ internal sealed class OldLife(PlainClient old, Random random, string stem)
         await AliasAsync(Add(AnyOf(_open), $"{stem}tenant", """{"filter":{"term":{"n":1}}}"""));
 
         if (OneIn(3)) await CloseAsync(_open[^1]);
+        await MaybeAddRestingAsync("stay read-only", """{"settings":{"index.blocks.write":true}}""");
+        await MaybeAddRestingAsync("are cut to 2", """{"settings":{"number_of_replicas":4}}""");
+        await MaybeAddRestingAsync("boost is ignored", """{"mappings":{"properties":{"title":{"type":"text","boost":3.0}}}}""");
+        await MaybeSetClusterAsync();
         await MaybeDefineAsync("", $".{stem}jobs", "{}");
         await MaybeDefineAsync("/_scripts", $"{stem}by-title", """{"script":{"lang":"mustache","source":"{\"size\":1}"}}""");
         await MaybeDefineAsync("/_synonyms", $"{stem}words", """{"synonyms_set":[{"id":"1","synonyms":"tv, television"}]}""");
@@ -86,6 +95,27 @@ internal sealed class OldLife(PlainClient old, Random random, string stem)
         _open.Add(index);
         Changed.Add(index);
         for (var left = random.Next(4); left > 0; left--) await WriteAsync(index);
+    }
+
+    /// <summary>Nothing happens to such an index during the move. From 8.0 on, a node refuses a new one with a boost.</summary>
+    private async Task MaybeAddRestingAsync(string words, string body)
+    {
+        var index = NewName(Parts[random.Next(Parts.Length)]);
+        if (!OneIn(3) || !(await old.TrySendAsync("PUT", $"/{index}", body)).IsSuccess) return;
+
+        Changed.Add(index);
+        Differences.Add((index, words));
+        Events.Add($"an index that a plan must name ({words}): {index}");
+    }
+
+    private async Task MaybeSetClusterAsync()
+    {
+        var isSet = OneIn(3);
+        await old.SendAsync("PUT", "/_cluster/settings", $$"""{ "persistent": { "{{ClusterSetting}}": {{(isSet ? "777" : "null")}} } }""");
+        if (!isSet) return;
+
+        Unmovable.Add(ClusterSetting);
+        Events.Add($"a cluster setting: {ClusterSetting}");
     }
 
     private async Task TrySetAsync(string index, string setting, string value)

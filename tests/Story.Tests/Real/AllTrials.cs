@@ -1,5 +1,6 @@
 using System.Globalization;
 using Quorum.Pipeline.Tests;
+using Quorum.Stories.Backups;
 using Quorum.Stories.BadDays;
 using Quorum.Stories.Real.Moving;
 using Quorum.Stories.Real.Outsiders;
@@ -36,6 +37,7 @@ internal static class AllTrials
         .. On(Nodes(3, Lab.NextMajor), MoveTests.Into9),
         .. On(Nodes(6).With(("InfraOptions", "loadBalancer=true")), BalancerTests.All),
         .. On(Nodes(3), CertificateTrials.All),
+        .. On(Nodes(3).With(("InfraOptions", BackedUp.Options)), LostRegionTests.Trials),
         // The client for .NET that we can get speaks only to 9.x.
         .. On(Nodes(3, Lab.NextMajor), RotationTrials.All),
         .. On(Nodes(3).With(("InfraOptions", "loadBalancer=true")),

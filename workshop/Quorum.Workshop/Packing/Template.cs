@@ -47,7 +47,12 @@ internal static partial class Template
     private static readonly (string Profile, string Key, string Value)[] ForNewClusters =
     [
         ("staging", "RepositoryName", "{{name}}/staging"), ("prod", "RepositoryName", "{{name}}/prod"),
-        ("staging", "InfraOptions", "natGateways=one"),
+    ];
+
+    /// <summary>The same for options of the infrastructure. A released cluster keeps its nightly snapshots.</summary>
+    private static readonly (string Profile, string Key, string Value)[] OptionsForNewClusters =
+    [
+        ("staging", "natGateways", "one"), ("staging", "snapshotInterval", "30m"), ("prod", "snapshotInterval", "30m"),
     ];
 
     private static readonly string[] Workflows = ["deploy", "nightly", "plan", "refresh"];
@@ -62,12 +67,11 @@ internal static partial class Template
         foreach (var path in Profiles) files[path] = OurAccount().Replace(OurName().Replace(Read(path), "{{name}}"), "");
         foreach (var path in Profiles) files[path] = OurElasticsearch().Replace(files[path], FirstElasticsearch);
         files[BaseLock] = ForTheFirstVersion(Read(BaseLock));
-        foreach (var (profile, key, value) in ForNewClusters)
+        foreach (var (profile, key, value) in ForNewClusters) Change(profile, parameters => parameters[key] = value);
+        foreach (var options in OptionsForNewClusters.GroupBy(option => option.Profile))
         {
-            var path = $".nuke/parameters.{profile}.json";
-            var parameters = JsonNode.Parse(files[path], documentOptions: WithComments)!;
-            parameters[key] = value;
-            files[path] = $"{parameters.ToJsonString(Readable)}\n";
+            var members = options.Select(option => KeyValuePair.Create<string, JsonNode?>(option.Key, option.Value));
+            Change(options.Key, parameters => parameters["InfraOptions"] = new JsonObject(members));
         }
         var workflows = Workflows.Select(name => $".github/workflows/{name}.yml").ToList();
         foreach (var path in workflows)
@@ -88,6 +92,14 @@ internal static partial class Template
         return files;
 
         string Read(string path) => File.ReadAllText(Path.Combine(root, path));
+
+        void Change(string profile, Action<JsonNode> edit)
+        {
+            var path = $".nuke/parameters.{profile}.json";
+            var parameters = JsonNode.Parse(files[path], documentOptions: WithComments)!;
+            edit(parameters);
+            files[path] = $"{parameters.ToJsonString(Readable)}\n";
+        }
     }
 
     /// <summary>A digest that this repository has pinned belongs to its own version, so the new entry has none.</summary>

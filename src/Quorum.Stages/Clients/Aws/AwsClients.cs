@@ -67,6 +67,15 @@ public sealed partial class AwsClients : IDisposable
 
     internal IAmazonS3 S3() => Once(ref _s3, () => new S3Client(At(new AmazonS3Config { ForcePathStyle = IsPlayed }), _pace));
 
+    /// <summary>S3 answers for a bucket only in that bucket's region. The caller disposes of the client.</summary>
+    internal IAmazonS3 S3In(string region)
+    {
+        var config = At(new AmazonS3Config { ForcePathStyle = IsPlayed });
+        config.AuthenticationRegion = region;
+        if (_settings.Cloud == CloudKind.Aws) config.RegionEndpoint = RegionEndpoint.GetBySystemName(region);
+        return new S3Client(config, _pace);
+    }
+
     internal IAmazonKeyManagementService Kms() => Once(ref _kms, () => new KmsClient(At(new AmazonKeyManagementServiceConfig()), _pace));
 
     /// <summary>Something else than AWS answers, and it has no host name for each bucket.</summary>

@@ -7,6 +7,7 @@ using Quorum.Commands.Deploy.Consent;
 using Quorum.Commands.Local;
 using Quorum.Elasticsearch;
 using Quorum.Features.Kibana;
+using Quorum.Features.Snapshots;
 using Quorum.Features.Verification;
 using Quorum.Foundation;
 using Quorum.Pipeline;
@@ -14,6 +15,7 @@ using Quorum.Registry;
 using Quorum.Roll;
 using Quorum.Rollout;
 using Quorum.Secrets;
+using Quorum.Settings;
 using Quorum.Verification;
 
 namespace Quorum.Commands.Deploy;
@@ -35,7 +37,6 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
         var image = run.Results.Pushed ?? throw RunResults.Skipped(Advice.To("PushToEcr"));
         var declarations = new ClusterDeclarations(run.Context);
         var users = new OwnUsers(cluster, run.Progress);
-        var snapshots = new UpgradeSnapshot(run.Context, cluster);
         var certificates = cluster.Renewal(run.Progress);
         var removals = new RemovalGuard(run.Context, Confirm) { SkipsTheStack = run.Results.Infra is null };
         var held = new HeldRoll(run, cluster, declarations, removals);
@@ -53,15 +54,15 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
         // Save the data before an upgrade, and roll.
         var content = PartContent.OfNodes(image.Tag, cluster.Infra.Slots);
         var rollback = StandingRollback.Against(content, await run.Context.Deployed.ReadAsync(run.Cancellation), run.Context);
-        var snapshot = rollback is null ? await snapshots.TakeAsync(run.Progress, run.Cancellation) : [];
+        var snapshot = rollback is null ? await new UpgradeSnapshot(run.Context, cluster).TakeAsync(run.Progress, run.Cancellation) : [];
         var renewed = await certificates.RenewWhatIsDueAsync(run.Settings.ClientsRestarted, run.Cancellation);
         var rolling = rollback is null ? RollAsync(run, cluster, image, content) : HoldAsync(run, cluster, rollback);
         var (outcome, rolled) = await held.WatchAsync(rolling);
         outcome = renewed.AddTo(outcome);
 
-        // A new cluster gets its users and its nightly snapshots only now.
+        // A new cluster gets its users and its snapshots only now.
         await users.TryAsync(run.Cancellation);
-        outcome = outcome.With([conditions, .. snapshot, await snapshots.SetUpAsync(run.Progress, run.Cancellation)]);
+        outcome = outcome.With([conditions, .. snapshot, .. await SetUpSnapshotsAsync(run, cluster)]);
         if (data is not null) outcome = outcome.With("Data before the upgrade", data);
 
         // The rest follows the nodes.
@@ -79,6 +80,20 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
             await removals.RequireForDefinitionsAsync(cluster, run.Cancellation);
             return await declarations.ApplyAsync(cluster, soFar, run.Progress, run.Cancellation);
         }
+    }
+
+    private static async Task<List<KeyValuePair<string, string>>> SetUpSnapshotsAsync(CommandRun run, ProvisionedCluster cluster)
+    {
+        var facts = new List<KeyValuePair<string, string>>();
+        foreach (var snapshots in await cluster.RepositoriesAsync(ClusterUse.Deploy, run.Cancellation))
+        {
+            var setUp = new RepositorySetUp(snapshots, run.Context.Clock, isLocal: run.Settings.Cloud == CloudKind.Local);
+            facts.Add(await setUp.RunAsync(run.Progress, run.Cancellation));
+        }
+
+        var bucket = await BackupCheck.ReadAsync(run.Context.Aws, run.Settings, cluster.Infra, run.Cancellation);
+        if (bucket.Error is { } unsafeBucket) facts.Add(new(StageOutcome.Warning, $"{unsafeBucket}; see {Advice.Verify}"));
+        return facts;
     }
 
     public override async Task<StageOutcome> PreviewAsync(CommandRun run)

@@ -65,30 +65,4 @@ internal sealed class UpgradeSnapshot(StageContext context, ProvisionedCluster c
             ? ", with the feature state kibana"
             : "; Kibana has no indices yet";
     }
-
-    /// <summary>
-    /// Sets up the repository and takes the first snapshot. A deployment does not fail for its snapshots: the smoke test judges them.
-    /// </summary>
-    public async Task<KeyValuePair<string, string>> SetUpAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
-    {
-        try
-        {
-            var snapshots = await cluster.SnapshotsAsync(ClusterUse.Deploy, cancellation);
-            var repository = await snapshots.EnsureAsync(progress, cancellation);
-            var newest = await snapshots.NewestHeadAsync(cancellation);
-            if (newest is null) newest = await snapshots.TakeOrAdoptAsync("first", progress, cancellation);
-            else if (MissedItsNight(newest)) newest = await snapshots.TakeAsync("local", null, progress, cancellation);
-
-            return new("Snapshots", $"{repository.Name} ({repository.Type}), newest {newest.Snapshot}; policy {repository.Policy}");
-        }
-        catch (StageException failed)
-        {
-            progress.Report(new("snapshots", "not set up", Detail: failed.Message));
-            return new("Snapshots", $"not set up: {failed.Message}");
-        }
-    }
-
-    /// <summary>A local cluster is usually stopped at night, so an old snapshot there is no sign of a fault.</summary>
-    private bool MissedItsNight(SnapshotInfo newest) =>
-        context.Settings.Cloud == CloudKind.Local && context.Clock.Now - newest.Ended > TimeSpan.FromDays(1);
 }

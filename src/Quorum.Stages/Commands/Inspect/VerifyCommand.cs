@@ -33,6 +33,8 @@ internal sealed record VerifyCommand : Command
         run.Progress.Report(new("conditions", "reading"));
         var started = context.Clock.Now;
 
+        foreach (var line in BackupCheck.WritePolicies(context.Settings.Infra, context.Artifacts)) run.Output.Say(line);
+
         var running = await context.DeployedImages.VersionsAsync(run.Cancellation);
         var client = running.Count == 0 ? null : await ConnectAsync(cluster, run.Cancellation);
         using var downloads = new HttpClient(Wire.Through(CaBundle.Handler()));

@@ -1,3 +1,4 @@
+using Quorum.Commands.Recover;
 using Quorum.Elasticsearch;
 using Quorum.Features.Moving;
 using Quorum.Foundation;
@@ -35,7 +36,7 @@ internal sealed record MoveInCommand(
         var client = await ClientAsync(run);
         if (MoveGiveUp is not null) return await new GivingUp(run, client, Request).RunAsync(Confirm);
 
-        return await WithRoundAsync(run, client, SourceOf(run), round => round.RunAsync());
+        return await WithRoundAsync(run, client, await SourceOfAsync(run), round => round.RunAsync());
     }
 
     public override async Task<StageOutcome> PreviewAsync(CommandRun run)
@@ -44,12 +45,12 @@ internal sealed record MoveInCommand(
         if (MoveGiveUp is not null) return await new GivingUp(run, client, Request).PreviewAsync();
 
         // The repository is registered while it is read. That needs the lock, also in a dry run.
-        var source = SourceOf(run);
+        var source = await SourceOfAsync(run);
         await using var hold = await run.Context.Lock.HoldAsync(run.Cancellation);
         return await WithRoundAsync(run, client, source, round => round.PreviewAsync());
     }
 
-    private RestoreSource SourceOf(CommandRun run) => new(Request.From, run.Settings, "--move-from");
+    private Task<RestoreSource> SourceOfAsync(CommandRun run) => new SourceFinder(run, "--move-from").FindAsync(Request.From);
 
     private static async Task<ElasticsearchClient> ClientAsync(CommandRun run)
     {

@@ -2,6 +2,7 @@ using Quorum.Clients.Access;
 using Quorum.Clients.Elasticsearch;
 using Quorum.Elasticsearch;
 using Quorum.Features.Moving;
+using Quorum.Features.Snapshots.Choice;
 using Quorum.Foundation;
 using Quorum.Snapshots;
 
@@ -52,7 +53,7 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
         var gaps = await GapsAsync(plan);
         var adjusted = await CatchUp.SettingsAsync(gaps, findings.UnknownSettings);
         var copies = (await client.IndexSettingsAsync(run.Cancellation)).IntersectBy(plan.Indices, index => index.Name).ToList();
-        await WarnOfCopiesAsync(copies, findings);
+        await WarnOfCopiesAsync(plan, copies, findings);
 
         var outcome = request.IsLast ? await EndMoveAsync(plan, copies, origins, gaps) : await EndRoundAsync(plan, origins, adjusted);
         return outcome.With("Snapshot", plan.Snapshot.Snapshot).With([.. _warnings]);
@@ -106,7 +107,7 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
     }
 
     /// <summary>Names what the plan could not know.</summary>
-    private async Task WarnOfCopiesAsync(List<IndexSettings> copies, MoveFindings findings)
+    private async Task WarnOfCopiesAsync(MovePlan plan, List<IndexSettings> copies, MoveFindings findings)
     {
         var archived = Moved.Archived.Where(name => !findings.UnknownSettings.Any(told => name.EndsWith(told, StringComparison.Ordinal)));
         foreach (var setting in archived) Warn($"the setting {setting} was removed, because the nodes do not take it");
@@ -115,6 +116,7 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
         if (single.Count > 0) Warn($"{RestoreSelection.Listed(single)} had no replica on the old cluster, and so has none here");
         if (old is not null) return;
 
+        await SurplusReplicas.RemoveAsync(client, plan.Site, copies, Warn, run.Cancellation);
         var definitions = new MissingDefinitions(client, run.Context.Artifacts, run.Cancellation);
         await definitions.CheckAsync(copies);
         definitions.Warnings.ForEach(Warn);
@@ -160,9 +162,12 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
         await handover.GiveAliasesAsync();
         await handover.GivePoliciesAsync(copies);
 
+        await Moved.NoteLiftedBlocksAsync(plan);
         await run.Work.AimAsync($"{Release}{copies.Count}");
         await Moved.ReleaseAsync();
-        return await ForApplicationsAsync($"the last round took {Took}; ready for writes: {RestoreSelection.Listed(plan.Indices)}");
+
+        var writable = RestoreSelection.Listed(plan.Indices.Where(index => !plan.StaysReadOnly(index)));
+        return await ForApplicationsAsync($"the last round took {Took}; ready for writes: {writable}");
     }
 
     /// <summary>A round that fails leaves its indices as any other round does, so that the next can follow.</summary>
@@ -186,7 +191,7 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
         run.Output.Say($"Aliases: {RestoreSelection.Listed(ofMoved)}");
 
         return StageOutcome.Changed(Name, summary).Advising(
-            $"the old logins did not move; for an application's login and the CA: {Advice.FirstApplication}\n"
+            $"the old logins did not move: declare a user with a role for these indices in cluster/, see {Advice.Docs("move-in")}\n"
                 + $"save the moved data: {Advice.Snapshot}");
     }
 

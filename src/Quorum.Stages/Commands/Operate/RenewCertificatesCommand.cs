@@ -1,4 +1,5 @@
 using Quorum.Clients.Access;
+using Quorum.Cluster.Declarations;
 using Quorum.Cluster.Losses;
 using Quorum.Elasticsearch;
 using Quorum.Features.Endings;
@@ -45,6 +46,9 @@ internal sealed record RenewCertificatesCommand : Command
 
         var restarted = started.IsEmpty ? "no slot had to restart" : $"restarted {cluster.PresentGoal.Names(started)}";
         var outcome = StageOutcome.Changed(Name, $"{restarted}; {LastUntil(after.Signed.Ends)}");
+        cluster.ForgetLogins();
+        outcome = await new SynonymReload(cluster).AddToAsync(outcome, run.Cancellation);
+
         var mayLackTheCa = run.Work.Resumed is not null || casBefore != await PublishedAsync(cluster, run.Cancellation);
 
         // The new CA of a rotation that waits for the applications may have signed these certificates.

@@ -1,5 +1,6 @@
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
+using Quorum.Pipeline;
 using Quorum.Rollout;
 using Quorum.Secrets;
 using Quorum.Settings;
@@ -7,7 +8,7 @@ using Quorum.Snapshots;
 
 namespace Quorum.Commands.Operate;
 
-/// <summary>Takes a snapshot of everything now, and waits until it is complete.</summary>
+/// <summary>Takes a snapshot of everything now in each repository, and waits until it is complete.</summary>
 /// <param name="SnapshotChecksums">Notes checksums in the snapshot, for a restore to compare with.</param>
 internal sealed record SnapshotCommand(bool SnapshotChecksums) : Command
 {
@@ -19,7 +20,19 @@ internal sealed record SnapshotCommand(bool SnapshotChecksums) : Command
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {
         var cluster = await run.ClusterAsync();
-        var snapshots = await cluster.SnapshotsAsync(ClusterUse.Deploy, run.Cancellation);
+        var repositories = await cluster.RepositoriesAsync(ClusterUse.Deploy, run.Cancellation);
+        var outcome = await TakeAsync(run, cluster, repositories[0]);
+        if (repositories is not [_, var backup]) return outcome;
+
+        // The first one is told now, because the second may fail.
+        run.Output.Say(outcome.Summary);
+        var second = await TakeAsync(run, cluster, backup);
+        return (outcome with { Summary = $"{outcome.Summary}; {second.Summary}" })
+            .With([.. second.Facts.Select(fact => KeyValuePair.Create($"Backup's {fact.Key.ToLowerInvariant()}", fact.Value))]);
+    }
+
+    private async Task<StageOutcome> TakeAsync(CommandRun run, ProvisionedCluster cluster, ClusterSnapshots snapshots)
+    {
         var repository = await snapshots.EnsureAsync(run.Progress, run.Cancellation);
 
         // A red index cannot be read for a checksum, and must not keep the others from being saved.

@@ -1,10 +1,11 @@
+using Quorum.Cluster.Declarations;
 using Quorum.Foundation;
 
 namespace Quorum.Commands.Operate;
 
 /// <summary>
 /// Starts each stopped slot with the revision that its service has. It applies nothing of the checkout, and leaves the
-/// last roll's record alone. It asks only ECS, so it also works while the cluster has no master or has lost a shard.
+/// last roll's record alone. It needs only ECS, so it also works while the cluster has no master or has lost a shard.
 /// </summary>
 internal sealed record StartSlotsCommand : Command
 {
@@ -20,11 +21,14 @@ internal sealed record StartSlotsCommand : Command
         var cluster = await run.ClusterAsync();
         var slots = new SlotPower(run, cluster);
         var stopped = await slots.StoppedAsync();
-        if (stopped.IsEmpty) return StageOutcome.Unchanged(Name, NoneStopped).Advising(Advice.Status);
-
         await slots.StartAsync(stopped);
-        var names = cluster.PresentGoal.Names(stopped);
-        return StageOutcome.Changed(Name, $"started {names} with what is deployed").Advising(Advice.Status);
+
+        var outcome = stopped.IsEmpty
+            ? StageOutcome.Unchanged(Name, NoneStopped)
+            : StageOutcome.Changed(Name, $"started {cluster.PresentGoal.Names(stopped)} with what is deployed");
+        var hasStarted = !stopped.IsEmpty || run.Work.Resumed is not null;
+        if (hasStarted) outcome = await new SynonymReload(cluster).AddToAsync(outcome, run.Cancellation);
+        return outcome.Advising(Advice.Status);
     }
 
     public override async Task<StageOutcome> PreviewAsync(CommandRun run)

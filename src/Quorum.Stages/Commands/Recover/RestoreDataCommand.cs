@@ -20,7 +20,9 @@ internal sealed record RestoreDataCommand(
     string? RestoreFeatures,
     string? RestorePrefix,
     string? RestoreFrom,
-    string? Confirm = null)
+    string? Confirm = null,
+    string? RestoreBefore = null,
+    bool RestoreReplace = false)
     : Command
 {
     public override Effect Effect => Effect.ChangesCluster;
@@ -33,7 +35,9 @@ internal sealed record RestoreDataCommand(
         Joined(Request.Indices),
         Joined(Request.Features),
         Request.Prefix == "" ? null : Request.Prefix,
-        Request.From));
+        Request.From,
+        RestoreBefore: Request.BeforeText,
+        RestoreReplace: Request.Replaces));
 
     private bool ReplacesState => Request.IsWholeCluster || Request.Features.Length > 0;
 
@@ -41,7 +45,7 @@ internal sealed record RestoreDataCommand(
     private RestoreRequest Request
     {
         get => field ??= RestoreRequest.Read(
-            RestoreSnapshot, RestoreIndices, RestoreFeatures, RestorePrefix, RestoreFrom);
+            RestoreSnapshot, RestoreIndices, RestoreFeatures, RestorePrefix, RestoreFrom, RestoreBefore, RestoreReplace);
         init;
     }
 
@@ -108,7 +112,7 @@ internal sealed record RestoreDataCommand(
         outcome = await new OwnUsers(cluster, run.Progress).RequireAsync(outcome, run.Cancellation);
         outcome = await ApplyFolderAsync(run, cluster, declarations, outcome);
         if (cluster.Kibana is { } kibana) await kibana.RenewAsync(run.Progress, run.Cancellation);
-        return outcome;
+        return await new SynonymReload(cluster).AddToAsync(outcome, run.Cancellation);
     }
 
     public override async Task<StageOutcome> PreviewAsync(CommandRun run)
@@ -134,6 +138,11 @@ internal sealed record RestoreDataCommand(
         bool changes,
         Func<RestoreSession, InPlaceRestore, RestorePlans?, Task<StageOutcome>> then)
     {
+        if (Request.Before > run.Context.Clock.Now)
+            throw new StageException(
+                $"Nothing was changed: {Durations.Day(Request.Before.Value)} lies in the future.",
+                "check the zone in --restore-before, or leave it out for the newest snapshot");
+
         RestoreSession? session = null;
         try
         {
@@ -177,6 +186,8 @@ internal sealed record RestoreDataCommand(
     {
         var run = session.Run;
 
+        await plans.Replaced.DeleteAsync(session.Client, run.Cancellation);
+
         // Users, templates and settings come first, because the indices may need them.
         var record = session.Record ?? await session.BeginAsync(plans, inPlace.Others!);
         record = await new StateRestore(session).RunAsync(plans.First, record);
@@ -196,7 +207,6 @@ internal sealed record RestoreDataCommand(
         foreach (var proof in shown) run.Output.Say($"{proof.Index}: {proof}");
         if (shown.Count < proofs.Count) run.Output.Say($"and {proofs.Count - shown.Count} more indices");
 
-
         await WarnOfAMoveAsync(session, proofs);
         await session.FinishAsync(plans);
         RequireProved(proofs, record);
@@ -206,8 +216,10 @@ internal sealed record RestoreDataCommand(
         string[] results = proofs.Count == 0 ? [.. mended] : [.. mended, RestoreProof.Summary(proofs)];
         var summary = results.Length == 0 ? $"restored {plans}" : $"restored {plans}: {string.Join("; ", results)}";
         var proofFacts = shown.Select(proof => KeyValuePair.Create($"Index {proof.Index}", $"{proof}"));
-        return StageOutcome.Changed(Name, summary, ("Snapshot", record.Snapshot))
-            .With([.. proofFacts, .. session.Warnings]);
+        var outcome = StageOutcome.Changed(Name, summary, ("Snapshot", record.Snapshot)).With([.. proofFacts, .. session.Warnings]);
+        if (Request is not { IsWholeCluster: true, From: not null }) return outcome;
+
+        return outcome.Advising($"for each application's new address, CA and login: {Advice.FirstApplication}");
     }
 
     /// <returns>The record, which says afterwards that these indices have their aliases.</returns>
@@ -221,6 +233,7 @@ internal sealed record RestoreDataCommand(
         var restore = new IndexRestore(session.Client, session.Repository, session.Watch, session.Warn)
         {
             HasAliases = hasAliases,
+            FitsReplicas = !session.IsFromOwnRepository,
             NoteAliasesAsync = () => hasAliases ? Task.CompletedTask : session.SaveAsync(noted),
         };
 

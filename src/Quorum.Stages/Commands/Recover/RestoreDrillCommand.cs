@@ -1,13 +1,14 @@
 using System.Globalization;
 using Quorum.Features.Snapshots.Restore;
 using Quorum.Foundation;
+using Quorum.Pipeline;
 using Quorum.Secrets;
 using Quorum.Settings;
 using Quorum.Snapshots;
 
 namespace Quorum.Commands.Recover;
 
-/// <summary>Restores from the newest whole snapshot under another name, compares the result, and removes it.</summary>
+/// <summary>Restores from each repository's newest whole snapshot under another name, compares the result, and removes it.</summary>
 /// <param name="DrillIndex">An index or a data stream. Null chooses one of each.</param>
 internal sealed record RestoreDrillCommand(string? DrillIndex) : Command
 {
@@ -19,14 +20,28 @@ internal sealed record RestoreDrillCommand(string? DrillIndex) : Command
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {
         var cluster = await run.AnnounceDeployedClusterAsync();
-        var deployed = await cluster.SnapshotsAsync(ClusterUse.Deploy, run.Cancellation);
+        var repositories = await cluster.RepositoriesAsync(ClusterUse.Deploy, run.Cancellation);
+        var outcome = await DrillAsync(run, cluster, repositories[0]);
+        if (repositories is not [_, var backup]) return outcome;
+
+        var second = await DrillAsync(run, cluster, backup);
+        if (second.Result == StageResult.Unchanged) return outcome;
+
+        return (second with { Summary = $"{outcome.Summary}; in {backup.Goal.Name}: {second.Summary}", Facts = outcome.Facts })
+            .With([.. second.Facts.Select(OfBackup)]);
+
+        static KeyValuePair<string, string> OfBackup(KeyValuePair<string, string> fact) =>
+            fact.Key == StageOutcome.Warning ? fact : new($"Backup's {fact.Key.ToLowerInvariant()}", fact.Value);
+    }
+
+    private async Task<StageOutcome> DrillAsync(CommandRun run, ProvisionedCluster cluster, ClusterSnapshots deployed)
+    {
         var repository = await deployed.EnsureAsync(run.Progress, run.Cancellation);
 
         // A deployment may not read what users wrote, so the drill has a user of its own.
         var client = await cluster.ClientAsync(ClusterUse.Drill, run.Cancellation);
-        var readable = await cluster.SnapshotsAsync(ClusterUse.Drill, run.Cancellation);
-        var goal = RepositoryGoal.For(run.Settings, cluster.Infra);
-        var comparison = new RestoreComparison(client, readable, goal, run.Context.Clock);
+        var (goal, clock) = (deployed.Goal, run.Context.Clock);
+        var comparison = new RestoreComparison(client, new(client, goal, clock), goal, clock);
         var results = await comparison.RunAllAsync(
             DrillIndex, mayFindNothing: DrillIndex is null, run.Progress, run.Cancellation);
         if (results is []) return StageOutcome.Unchanged(Name, "nothing to restore: no index has documents yet");

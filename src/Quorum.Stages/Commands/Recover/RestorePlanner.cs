@@ -21,12 +21,17 @@ internal sealed class RestorePlanner(RestoreSession session)
     {
         if (Record is not null && !await RecordHoldsAsync(request, site)) session.DropRecord();
 
+        // The record is written after the deletion, so a run that finds it deletes nothing that has come since.
+        var replaced = ReplacedData.None;
+        if (request.Replaces && Record is null) (replaced, site) = await ReplacedData.ReadAsync(session.Client, request, site, Cancellation);
+
         var (choice, snapshots) = await ChooseAsync(request, site);
         var plans = await PlansOfAsync(choice, site);
+        if (!session.IsFromOwnRepository) await MountedIndices.RequireNoneAsync(session.Client, plans, Cancellation);
 
         if (Record is not { HasState: true }) await RequireSafeStateAsync(plans[0]);
         var state = await new StateRestore(session).LookAsync(plans[0]);
-        return new(plans, choice, state, snapshots.Max(each => each.EndTimeInMillis));
+        return new(plans, choice, state, snapshots.Max(each => each.EndTimeInMillis)) { Replaced = replaced };
     }
 
     /// <summary>

@@ -80,7 +80,7 @@ internal sealed class RestoreSession
     public static async Task<RestoreSession> ConnectAsync(
         CommandRun run, ProvisionedCluster cluster, RestoreRequest request)
     {
-        var source = request.From is null ? null : new RestoreSource(request.From, run.Settings);
+        var source = request.From is null ? null : await new SourceFinder(run, "--restore-from").FindAsync(request.From);
         var uuid = await cluster.Site.Store.ReadBootstrappedAsync(run.Cancellation);
         if (uuid is null)
             throw new StageException(
@@ -134,8 +134,13 @@ internal sealed class RestoreSession
     }
 
     /// <summary>The snapshots of <see cref="Repository"/>. They are listed once.</summary>
-    public async Task<SnapshotCatalogue> CatalogueAsync() =>
-        _catalogue ??= await SnapshotCatalogue.ListAsync(Client, Repository, Cancellation);
+    public async Task<SnapshotCatalogue> CatalogueAsync()
+    {
+        if (_catalogue is not null) return _catalogue;
+
+        var all = await SnapshotCatalogue.ListAsync(Client, Repository, Cancellation);
+        return _catalogue = _request.Before is { } time ? all.Before(time) : all;
+    }
 
     public async Task CloseSourceAsync()
     {

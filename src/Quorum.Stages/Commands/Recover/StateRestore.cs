@@ -85,7 +85,8 @@ internal sealed class StateRestore(RestoreSession session)
 
     private string KibanasKeys =>
         "Kibana can read the restored connectors, rules and reports only with the other cluster's keys. "
-        + $"Copy its parameters {KibanaComponent.Name}/*-key to {session.Cluster.Infra.ParameterPath}/ first";
+        + $"Copy its parameters {KibanaComponent.Name}/*-key to {session.Cluster.Infra.ParameterPath}/ first. "
+        + "If they are lost, enter the connectors' secrets again, and switch each rule off and on";
 
     private bool LacksKibanasKeys(RestorePlan plan) =>
         !session.IsFromOwnRepository && plan.Features.Contains(KibanaFeature);
@@ -139,6 +140,23 @@ internal sealed class StateRestore(RestoreSession session)
         if (former.Count > 0) await session.Client.PutSettingsAsync(former, Cancellation);
 
         await session.OwnSnapshots.EnsureAsync(Progress, Cancellation);
+        await PutBackBackupAsync();
+    }
+
+    /// <summary>A bucket that cannot be reached must not keep the data from coming back.</summary>
+    private async Task PutBackBackupAsync()
+    {
+        var goal = RepositoryGoal.ForBackup(session.Run.Settings, session.Cluster.Infra, session.ClusterUuid);
+        if (goal is null) return;
+
+        try
+        {
+            await new ClusterSnapshots(session.Client, goal, session.Run.Context.Clock).EnsureAsync(Progress, Cancellation);
+        }
+        catch (StageException unusable)
+        {
+            session.Warn($"{unusable.Message} Its policies may be the snapshot's, until {Advice.Snapshot} sets them again");
+        }
     }
 
     private async Task RestoreFeaturesAsync(RestorePlan plan, RestoreRecord record)

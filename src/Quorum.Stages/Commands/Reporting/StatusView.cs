@@ -140,6 +140,8 @@ public static class StatusView
             foreach (var line in list.Lines)
                 yield return new Text($"{list.What}: {line}\n", new Style(list.Colour));
         if (status.KeptVolumes.Count > 0) yield return new Text($"volumes of removed slots: {string.Join(", ", status.KeptVolumes)}\n");
+        foreach (var age in status.Snapshots)
+            yield return new Text($"snapshots: {age.Describe(status.At)}\n", new Style(age.IsInTime ? Color.Default : Color.Yellow));
         if (status.Kibana is { } kibana) yield return new Text($"Kibana: {kibana}\n");
         if (status.Endings.FirstOrDefault(ending => !ending.IsDue(status.At)) is { } next)
             yield return new Text($"not due yet: {next.Describe(status.At)}\n");

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Quorum.Clients.Elasticsearch;
+using Quorum.Features.Snapshots.Choice;
 
 namespace Quorum.Features.Moving;
 
@@ -19,6 +20,9 @@ internal sealed record DefinitionGap(IndexDescription Copy, IndexDescription Ori
         MoveMark.Setting,
     ];
 
+    /// <summary>Null unless the original has more replicas than this cluster has nodes for.</summary>
+    public int? FittingReplicas { get; init; }
+
     public bool HasOtherMappings => !JsonNode.DeepEquals(Copy.Definition.Mappings, Original.Definition.Mappings);
 
     /// <summary>No request removes a field, or sets the time of a rollover, from which a lifecycle policy counts.</summary>
@@ -27,7 +31,7 @@ internal sealed record DefinitionGap(IndexDescription Copy, IndexDescription Ori
     /// <summary>The settings to put, where null removes one. The copy is to have no lifecycle policy yet.</summary>
     public IEnumerable<KeyValuePair<string, JsonNode?>> Settings =>
         from setting in Original.Settings.All.Keys.Union(Copy.Settings.All.Keys)
-        let wanted = setting == Policy ? null : Original.Definition.Settings[setting]
+        let wanted = Wanted(setting)
         where !JsonNode.DeepEquals(wanted, Copy.Definition.Settings[setting]) && !IsOwn(setting) && !DependsOnNodes(setting)
         select KeyValuePair.Create(setting, wanted?.DeepClone());
 
@@ -45,6 +49,13 @@ internal sealed record DefinitionGap(IndexDescription Copy, IndexDescription Ori
 
         return mappings;
     }
+
+    private JsonNode? Wanted(string setting) => setting switch
+    {
+        Policy => null,
+        SurplusReplicas.Setting when FittingReplicas is { } fitting => $"{fitting}",
+        _ => Original.Definition.Settings[setting],
+    };
 
     private bool DependsOnNodes(string setting) => setting switch
     {

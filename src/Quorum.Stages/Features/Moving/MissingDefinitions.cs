@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using Quorum.Elasticsearch;
 using Quorum.Features.Declarations;
 using Quorum.Features.Declarations.Known;
+using Quorum.Features.Snapshots.Restore;
 using Quorum.Foundation;
 using Quorum.Snapshots;
 
@@ -31,6 +32,7 @@ internal sealed class MissingDefinitions(ElasticsearchClient client, ArtifactSto
             _written.Add(id);
         }
 
+        await CompareSettingsAsync(old);
         foreach (var ids in missing.Select(definition => definition.Id).GroupBy(id => (id.Kind, Cure: CureOf(id))))
         {
             var names = Words.List(ids.Select(id => id.Name));
@@ -58,6 +60,34 @@ internal sealed class MissingDefinitions(ElasticsearchClient client, ArtifactSto
                 Obstacles.AddRange(users.Select(index => new Obstacle(index, what, $"{CureOf(id)}, then {Advice.Deploy}")));
             else
                 Warnings.Add($"{what} of {RestoreSelection.Listed(users)}; {CureOf(id)}");
+        }
+    }
+
+    /// <summary>Only the names are shown, because a value may hold an address with a password.</summary>
+    private async Task CompareSettingsAsync(OldCluster old)
+    {
+        var theirs = await old.AskAsync(GivenSettingsAsync);
+        var ours = theirs.Count == 0 ? [] : await GivenSettingsAsync(client);
+        var behind = theirs.Except(ours).Select(setting => setting.Key).Where(name => !RestoreRecord.IsPlacement(name)).ToList();
+        if (behind is []) return;
+
+        var names = Words.List(behind.Order(StringComparer.Ordinal));
+        Warnings.Add($"cluster settings that are missing or different here: {names}; declare those you need in cluster/settings.yml");
+    }
+
+    /// <summary>A transient setting wins over a persistent one.</summary>
+    private async Task<Dictionary<string, string>> GivenSettingsAsync(ElasticsearchClient cluster)
+    {
+        try
+        {
+            var given = await cluster.GivenSettingsAsync(cancellation);
+            var all = ((string[])["transient", "persistent"]).SelectMany(kind => given[kind] as JsonObject ?? []);
+            return all.DistinctBy(setting => setting.Key).ToDictionary(setting => setting.Key, setting => $"{setting.Value}");
+        }
+        catch (ElasticsearchException e) when (e.Status is HttpStatusCode.Forbidden or HttpStatusCode.Unauthorized)
+        {
+            Warnings.Add("cluster settings were not compared; the old cluster's login needs the privilege monitor");
+            return [];
         }
     }
 

@@ -22,10 +22,15 @@ internal sealed record MoveMark(string Source, long Taken, bool HasAliases, long
     /// <summary>A restore keeps a setting that the nodes do not take under such a name. The index then refuses other changes.</summary>
     public const string Archived = "archived.*";
 
+    private const string ReadOnly = "readonly";
+
     private static readonly long LastMillisecond = DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
 
     /// <summary>The settings that end the move of an index.</summary>
     public static JsonObject Release => new() { [Setting] = null, [Block] = null, [Archived] = null };
+
+    /// <summary>The original was read-only while the old cluster's writers still ran, so the copy keeps its write block.</summary>
+    public bool StaysReadOnly { get; init; }
 
     /// <param name="source">Null means any.</param>
     /// <returns>Null unless a move from this source made the index.</returns>
@@ -34,7 +39,7 @@ internal sealed record MoveMark(string Source, long Taken, bool HasAliases, long
         if (index?[Setting]?.Split('_') is not [var from, var taken, var aliases, var writes, .. var more]) return null;
         if (from != (source ?? from) || Number(taken) is not { } time || time > LastMillisecond) return null;
 
-        return new(from, time, aliases == "aliases", Number(writes), Number(more.FirstOrDefault()));
+        return new(from, time, aliases == "aliases", Number(writes), Number(more.FirstOrDefault())) { StaysReadOnly = more.Contains(ReadOnly) };
     }
 
     /// <returns>Null when a primary does not answer.</returns>
@@ -46,7 +51,8 @@ internal sealed record MoveMark(string Source, long Taken, bool HasAliases, long
 
     public bool ShowsLaterWrites(long? writes) => writes is not null && Writes is not null && writes != Writes;
 
-    public override string ToString() => $"{Source}_{Taken}_{(HasAliases ? "aliases" : "plain")}_{Writes}_{Bytes}";
+    public override string ToString() =>
+        $"{Source}_{Taken}_{(HasAliases ? "aliases" : "plain")}_{Writes}_{Bytes}{(StaysReadOnly ? $"_{ReadOnly}" : "")}";
 
     private static long? Number(string? text) =>
         long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Quorum.Clients.Elasticsearch;
 using Quorum.Elasticsearch;
+using Quorum.Features.Snapshots.Choice;
 using Quorum.Snapshots;
 
 namespace Quorum.Features.Moving;
@@ -63,6 +64,15 @@ internal sealed record MovePlan(
 
     public MoveMark? MarkOf(string index) => MoveMark.Of(Site.Indices.GetValueOrDefault(index), Source);
 
+    /// <summary>
+    /// A block may also be how the writers were stopped for the last round, and that one must not outlive the move. So only a block
+    /// counts that the original had at its first round, and still has.
+    /// </summary>
+    public bool StaysReadOnly(string index) => IsBlocked(index) && (MarkOf(index)?.StaysReadOnly ?? !Request.IsLast);
+
+    public bool IsBlocked(string index) => Old?.Indices.GetValueOrDefault(index)?.Settings is { } original
+        && (original.IsOn(MoveMark.Block) || original.IsOn("index.blocks.read_only"));
+
     public IndexDetail DetailOf(string index) => Snapshot.IndexDetails.GetValueOrDefault(index) ?? new(0, 0);
 
     /// <summary>The copy has arrived whole from this round's snapshot.</summary>
@@ -73,7 +83,9 @@ internal sealed record MovePlan(
 
     /// <returns>Null unless this cluster has a copy of one of the old cluster's indices under that name.</returns>
     public DefinitionGap? GapOf(string index) =>
-        Here.TryGetValue(index, out var copy) && Old?.OriginalOf(copy.Settings) is { } original ? new(copy, original) : null;
+        Here.TryGetValue(index, out var copy) && Old?.OriginalOf(copy.Settings) is { } original
+            ? new(copy, original) { FittingReplicas = SurplusReplicas.Fitting(Site, original.Settings) }
+            : null;
 
     /// <summary>Without the old cluster, only a restore can bring aliases and lifecycle policies, so the last round keeps none.</summary>
     private bool IsKept(string index)

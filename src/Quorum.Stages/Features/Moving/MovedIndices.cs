@@ -45,7 +45,8 @@ internal sealed class MovedIndices(
         await DeleteAsync(remade);
         foreach (var some in ElasticsearchClient.InBatches(copies.Except(remade))) await client.CloseIndexAsync(some, cancellation);
 
-        var refused = await StartAsync(plan, [.. pending]);
+        var refused = new List<Obstacle>();
+        foreach (var alike in pending.GroupBy(plan.StaysReadOnly)) refused.AddRange(await StartAsync(plan, [.. alike]));
         progress.Report(new(plan.Snapshot.Snapshot, "restoring", Detail: RestoreSelection.Listed(pending)));
         if (refused.Count > 0) await ReopenAsync();
         else await client.WaitAsync("wait_for_status=green", ShortRound, cancellation, pending[0]);
@@ -86,8 +87,24 @@ internal sealed class MovedIndices(
     /// <summary>Lets the applications write. No round touches these indices again.</summary>
     public async Task ReleaseAsync()
     {
-        var indices = (await MarkedAsync()).Select(each => each.Index.Name);
-        await client.ChangeSettingsOfAsync(indices, MoveMark.Release, cancellation);
+        foreach (var alike in (await MarkedAsync()).GroupBy(each => each.Mark.StaysReadOnly, each => each.Index.Name))
+        {
+            var settings = MoveMark.Release;
+            if (alike.Key) settings.Remove(MoveMark.Block);
+            await client.ChangeSettingsOfAsync(alike, settings, cancellation);
+        }
+    }
+
+    /// <summary>Notes that an original has lost its block since the first round. The release may come in a run without a plan.</summary>
+    public async Task NoteLiftedBlocksAsync(MovePlan plan)
+    {
+        foreach (var (index, mark) in await MarkedAsync())
+        {
+            if (!mark.StaysReadOnly || plan.IsBlocked(index.Name)) continue;
+
+            var lifted = mark with { StaysReadOnly = false };
+            await client.ChangeSettingsOfAsync([index.Name], new() { [MoveMark.Setting] = $"{lifted}" }, cancellation);
+        }
     }
 
     /// <summary>Elasticsearch refuses a whole call for one index, so the names are then tried in halves.</summary>
@@ -98,7 +115,7 @@ internal sealed class MovedIndices(
             Aliases = request.IsLast && plan.TakesSnapshotsAliases,
             Ignored = request.IsLast && plan.Old is null ? NeverRestored : [.. NeverRestored, DefinitionGap.Policy],
         };
-        var mark = new MoveMark(source.Key, plan.Snapshot.StartTimeInMillis, order.Aliases);
+        var mark = new MoveMark(source.Key, plan.Snapshot.StartTimeInMillis, order.Aliases) { StaysReadOnly = plan.StaysReadOnly(names[0]) };
         var settings = new JsonObject { [MoveMark.Setting] = $"{mark}", [MoveMark.Block] = "true" };
         try
         {

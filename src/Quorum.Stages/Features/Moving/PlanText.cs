@@ -1,3 +1,5 @@
+using System.Text.Json.Nodes;
+using Quorum.Features.Snapshots.Choice;
 using Quorum.Foundation;
 using Quorum.Snapshots;
 using static Quorum.Snapshots.RestoreSelection;
@@ -41,6 +43,7 @@ internal static class PlanText
         if (plan.Old is not null) yield break;
 
         yield return "  Without --move-old-cluster, a missing plugin, word list, tier or attribute shows only during the round.";
+        yield return "  No write block comes, and neither the cluster settings nor a boost in a mapping are compared.";
         yield return "  The last round then restores every index, so the pause grows with their number.";
         if (!plan.TakesSnapshotsAliases)
             yield return $"  No alias comes either, because this cluster has its own: {Listed(plan.AliasesInUse)}.";
@@ -63,8 +66,38 @@ internal static class PlanText
             yield return $"the nodes do not know {setting}, so it is taken off {Listed(indices)}";
         }
 
+        foreach (var shortfall in Differences(plan)) yield return shortfall;
         foreach (var shortfall in new AliasPlan(plan, old).Shortfalls) yield return shortfall;
     }
+
+    /// <summary>Names the indices that will behave otherwise here, or that will keep refusing writes.</summary>
+    private static IEnumerable<string> Differences(MovePlan plan)
+    {
+        var originals = plan.Originals;
+        foreach (var same in originals.GroupBy(index => SurplusReplicas.Fitting(plan.Site, index.Settings), index => index.Name))
+        {
+            if (same.Key is { } fitting) yield return SurplusReplicas.Describe(same, fitting);
+        }
+
+        var boosted = originals.Where(index => HasBoost(index.Definition.Mappings)).Select(index => index.Name).ToList();
+        if (boosted.Count > 0 && plan.Site.Oldest.Major >= 8)
+            yield return $"from 8.0 on, a mapping's boost is ignored, so {Words.List(boosted)} may rank otherwise; boost in the query";
+
+        foreach (var blocked in originals.Select(index => index.Name).Where(plan.IsBlocked).GroupBy(plan.StaysReadOnly))
+        {
+            yield return blocked.Key
+                ? $"these stay read-only, as they were at their first round: {Words.List(blocked)}; index.blocks.write=null lifts that"
+                : $"these take writes here, although the old cluster blocks them: {Words.List(blocked)}; index.blocks.write=true ends that";
+        }
+    }
+
+    /// <summary>A field that is named boost is an object.</summary>
+    private static bool HasBoost(JsonNode? mapping) => mapping switch
+    {
+        JsonObject members => (members["boost"] is JsonValue && members.ContainsKey("type")) || members.Any(each => HasBoost(each.Value)),
+        JsonArray items => items.Any(HasBoost),
+        _ => false,
+    };
 
     /// <summary>Returns the old cluster's indices and data streams, without those of Elasticsearch's own features.</summary>
     private static List<string> AllNames(MovePlan plan)

@@ -77,6 +77,12 @@ public sealed record InfraOutputs
     [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal KibanaOutputs? Kibana { get; init; }
 
+    /// <summary>Null in a stack that has the default plan.</summary>
+    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal SnapshotPlan? Snapshots { get; init; }
+
+    internal SnapshotPlan SnapshotPlan => Snapshots ?? SnapshotPlan.Default;
+
     /// <summary>Name of the cluster's endpoint in the private zone; null without a load balancer.</summary>
     public string? EndpointName => LoadBalancerDnsName is null ? null : Discovery.ClientName(DiscoveryZone);
 

@@ -17,12 +17,7 @@ internal sealed class CaExtension(SecretStore store, SecretNames names, IClock c
         // A rotation that was left half done has two CAs.
         foreach (var name in (string[])[names.CurrentCa, names.NextCa])
         {
-            if (await store.ReadAsync(name, cancellation) is not { } pem) continue;
-
-            using var former = CertificateAuthority.Read(pem);
-            using var extended = former.Extend(clock.Now);
-            await store.WriteSecretAsync(name, extended.ToPem(), overwrite: true, cancellation);
-            published = published.WithNewCopy(extended.CertificatePem);
+            if (await ExtendAsync(name, cancellation) is { } certificate) published = published.WithNewCopy(certificate);
         }
 
         // The published text is written last, because its date says whether there is still something to do.
@@ -32,12 +27,26 @@ internal sealed class CaExtension(SecretStore store, SecretNames names, IClock c
     /// <summary>Makes another CA at once. Every node and every client must restart before it accepts the others.</summary>
     public async Task ReplaceAsync(CancellationToken cancellation)
     {
+        // A rotation that died before its first step has left a CA, which may be as old as the lost one.
+        await ExtendAsync(names.NextCa, cancellation);
+
         using var made = CertificateAuthority.Create(names.ClusterName, clock.Now);
         var published = await PublishedAsync(cancellation) with { Cluster = made.CertificatePem };
 
         // The key is written last, because a run that finds it takes the CA as published.
         await store.WriteAsync(names.TrustedCas, published.ToText(), overwrite: true, cancellation);
         await store.WriteSecretAsync(names.CurrentCa, made.ToPem(), overwrite: true, cancellation);
+    }
+
+    /// <returns>The CA's new certificate, or null when SSM lacks its key.</returns>
+    private async Task<string?> ExtendAsync(string name, CancellationToken cancellation)
+    {
+        if (await store.ReadAsync(name, cancellation) is not { } pem) return null;
+
+        using var former = CertificateAuthority.Read(pem);
+        using var extended = former.Extend(clock.Now);
+        await store.WriteSecretAsync(name, extended.ToPem(), overwrite: true, cancellation);
+        return extended.CertificatePem;
     }
 
     private async Task<TrustBundle> PublishedAsync(CancellationToken cancellation) =>

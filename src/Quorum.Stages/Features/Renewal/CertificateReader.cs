@@ -23,8 +23,8 @@ internal sealed class CertificateReader(
         var published = TrustBundle.Parse(await store.ReadAsync(names.TrustedCas, cancellation));
         if (CertificateLife.AllOf(published.Cluster) is not [_, ..] cas) return null;
 
-        // A rotation adds its CA at the end, and that one signs from the second roll on.
-        var ca = state.Step == RotationStep.Trust ? cas[0] : cas[^1];
+        // A rotation adds its CA at the end, before it notes its first step. That CA signs from the second roll on.
+        var ca = state.Step is null or RotationStep.Trust ? cas[0] : cas[^1];
         var signed = state.Signed ?? Signing.Along(ca);
         var formerSigned = state.Step == RotationStep.Certificates ? state.FormerSigned ?? Signing.Along(cas[0]) : null;
 

@@ -36,6 +36,9 @@ public sealed class TaskDefinitionSpec(QuorumSettings settings, InfraOutputs inf
     /// </summary>
     public const string ContainerSnapshotPath = "/usr/share/elasticsearch/snapshots";
 
+    /// <summary>The folder that plays the backup buckets on the embedded AWS.</summary>
+    internal const string ContainerBackupPath = "/usr/share/elasticsearch/backups";
+
     /// <summary>Label with the Elasticsearch version. A later roll uses it to decide whether it can go back.</summary>
     public const string VersionLabel = "org.opencontainers.image.version";
 
@@ -109,8 +112,11 @@ public sealed class TaskDefinitionSpec(QuorumSettings settings, InfraOutputs inf
         {
             yield return (VolumeName, HostDataPath, ContainerDataPath);
             if (settings.Cloud == CloudKind.Local) yield return (SnapshotVolumeName, settings.LocalSnapshotFolder, ContainerSnapshotPath);
+            if (HasLocalBackup) yield return ("quorum-backups", settings.LocalBackupFolder, ContainerBackupPath);
         }
     }
+
+    private bool HasLocalBackup => settings.Cloud == CloudKind.Local && infra.SnapshotPlan.Bucket is not null;
 
     /// <summary>A zone that is being given up does not count. Otherwise every slot would restart once more when it has gone.</summary>
     private IEnumerable<string> Zones =>
@@ -229,6 +235,7 @@ public sealed class TaskDefinitionSpec(QuorumSettings settings, InfraOutputs inf
         if (slot.Roles.Count > 0)
             environment["node.roles"] = slot.Roles is [SlotSpec.CoordinatingOnly] ? "[]" : string.Join(',', slot.Roles);
         if (settings.Cloud == CloudKind.Local) environment["path.repo"] = ContainerSnapshotPath;
+        if (HasLocalBackup) environment["path.repo"] += $",{ContainerBackupPath}";
         if (address is not null) environment["network.host"] = address;
         // The parameter with the trusted CAs keeps its name. This value changes with its content, which gives the slot a new revision and
         // so a restart.

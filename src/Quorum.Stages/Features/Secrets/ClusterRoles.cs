@@ -110,8 +110,9 @@ public static class ClusterRoles
         "cluster:admin/shutdown/create", "cluster:admin/shutdown/delete", // a slot's copies are waited for, not rebuilt
         "cluster:admin/voting_config/*", // a master gives up its vote before it leaves
         "cluster:admin/repository/put", "cluster:admin/repository/verify",
+        "cluster:admin/repository/delete", // a second repository that is given up; its files stay
         "cluster:admin/snapshot/create", // not restore or mount: under one of its own names, it could read any index
-        "cluster:admin/slm/put", "cluster:admin/slm/delete", // the nightly policy, and those of cluster/
+        "cluster:admin/slm/put", "cluster:admin/slm/delete", // the repositories' policies, and those of cluster/
     ];
 
     // Not the privilege manage: by a rollover or a clone, it would make an index under somebody else's name.

@@ -3,6 +3,7 @@ using Quorum.Elasticsearch;
 using Quorum.Features.Endings;
 using Quorum.Features.Moving;
 using Quorum.Features.Room;
+using Quorum.Features.Smoke;
 using Quorum.Features.Smoke.Diagnosis;
 using Quorum.Features.UnderWay;
 using Quorum.Foundation;
@@ -59,6 +60,10 @@ public sealed record ClusterStatus(
     [JsonInclude]
     internal IReadOnlyList<Ending> Endings { get; init; } = [];
 
+    /// <summary>How much a restore from each repository would lose. It is empty when the cluster does not tell.</summary>
+    [JsonInclude]
+    internal IReadOnlyList<SnapshotAge> Snapshots { get; init; } = [];
+
     /// <summary>The move whose last round has not run. Only <c>Status</c> reads it, and not in a red cluster.</summary>
     [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal OpenMove? Move { get; init; }
@@ -108,6 +113,7 @@ public sealed record ClusterStatus(
             lastRoll)
         {
             CopiesAreUnknown = seen.Shards.Value is null,
+            Snapshots = SnapshotAge.Of(seen, expected.Snapshots),
             WithoutPrimary =
             [
                 .. shards.Where(copy => copy is { Primary: true, State: ShardState.Unassigned })

@@ -1,3 +1,5 @@
+using Quorum.Infra.Config;
+
 namespace Quorum.Smoke;
 
 /// <summary>What the cluster should look like, from the infrastructure's outputs and ECS.</summary>
@@ -15,6 +17,8 @@ public sealed record SmokeExpectation(
 {
     /// <summary>Somebody has accepted indices without replicas, by skipping the roll's rule against them.</summary>
     internal bool AcceptsZeroReplicas { get; init; }
+
+    internal SnapshotPlan Snapshots { get; init; } = SnapshotPlan.Default;
 }
 
 /// <param name="Zone">Availability zone, e.g. <c>us-east-1a</c>; the same text as the node attribute <c>zone</c>.</param>

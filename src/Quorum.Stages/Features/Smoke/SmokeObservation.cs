@@ -43,6 +43,9 @@ public sealed record SmokeObservation
     /// <summary>The recent ones of each repository that the cluster writes to. Most come without their indices.</summary>
     public required Reading<IReadOnlyList<SnapshotInfo>> Snapshots { get; init; }
 
+    /// <summary>Why a repository's snapshots are missing in <see cref="Snapshots"/>, by its name.</summary>
+    internal IReadOnlyDictionary<string, string> UnreadRepositories { get; init; } = new Dictionary<string, string>();
+
     /// <summary>Certificates of all nodes that have a private key; empty with plain HTTP.</summary>
     public required Reading<IReadOnlyList<CertificateInfo>> Certificates { get; init; }
 
@@ -128,7 +131,8 @@ public sealed record SmokeObservation
         var pending = TryAsync(client.OldestPendingTaskAsync(cancellation)!);
         var report = TryAsync(client.HealthReportAsync(cancellation));
         var repositories = TryAsync(client.RepositoriesAsync(cancellation)!);
-        var snapshots = TryAsync(SnapshotsAsync(client, cancellation)!);
+        var unread = new Dictionary<string, string>();
+        var snapshots = TryAsync(SnapshotsAsync(client, unread, cancellation)!);
         var trusted = new Dictionary<string, string[]>();
         var certificates = OfOneNodeAsync(CertificatesAsync(client, tls, trusted, cancellation));
         var seen = new SmokeObservation
@@ -148,6 +152,7 @@ public sealed record SmokeObservation
             HealthReport = await report,
             Repositories = await repositories,
             Snapshots = await snapshots,
+            UnreadRepositories = unread,
             Certificates = await certificates,
             Trusted = trusted,
         };
@@ -197,13 +202,19 @@ public sealed record SmokeObservation
         return [.. (indices.Value ?? []).Where(index => index.IsMounted).Select(index => index.Name)];
     }
 
-    private static async Task<IReadOnlyList<SnapshotInfo>> SnapshotsAsync(ElasticsearchClient client, CancellationToken cancellation)
+    /// <param name="unread">Gets what <see cref="UnreadRepositories"/> tells.</param>
+    private static async Task<IReadOnlyList<SnapshotInfo>> SnapshotsAsync(
+        ElasticsearchClient client, Dictionary<string, string> unread, CancellationToken cancellation)
     {
         var all = new List<SnapshotInfo>();
         // A repository that is only read is another cluster's.
         var repositories = await client.RepositoriesAsync(cancellation);
         foreach (var repository in repositories.Where(each => each.Settings.GetValueOrDefault("readonly") != "true"))
-            all.AddRange(await WholeSnapshots.ReadRecentAsync(client, repository.Name, cancellation));
+        {
+            var recent = await TryAsync(WholeSnapshots.ReadRecentAsync(client, repository.Name, cancellation)!);
+            all.AddRange(recent.Value ?? []);
+            if (recent.Error is { } why) unread[repository.Name] = why;
+        }
 
         return all;
     }

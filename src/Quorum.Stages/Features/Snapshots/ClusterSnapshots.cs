@@ -9,6 +9,8 @@ namespace Quorum.Snapshots;
 /// <summary>Manages the snapshots of one cluster: configures its repository and policy, takes snapshots and checks them.</summary>
 public sealed class ClusterSnapshots(ElasticsearchClient client, RepositoryGoal goal, IClock clock)
 {
+    internal RepositoryGoal Goal => goal;
+
     /// <summary>Registers and verifies the repository and sets the policy where they differ. A second call changes nothing.</summary>
     /// <exception cref="StageException">The repository cannot be registered, or not every node reaches it.</exception>
     public async Task<RepositoryState> EnsureAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
@@ -17,7 +19,7 @@ public sealed class ClusterSnapshots(ElasticsearchClient client, RepositoryGoal 
         {
             // All at once: through the bastion each turn takes a second or two.
             var (members, mode) = (client.NodesAsync(cancellation), client.SlmStatusAsync(cancellation));
-            var planned = client.SlmPolicyAsync(RepositoryGoal.Nightly.Id, cancellation);
+            var planned = client.SlmPoliciesAsync(cancellation);
             var there = (await client.RepositoriesAsync(cancellation)).FirstOrDefault(each => each.Name == goal.Name);
             var changed = there is null || !goal.Matches(there);
             if (changed)
@@ -40,13 +42,17 @@ public sealed class ClusterSnapshots(ElasticsearchClient client, RepositoryGoal 
         }
         catch (ElasticsearchException e)
         {
-            throw new StageException($"The snapshot repository {goal.Name} ({goal.Type}) cannot be used: {e.Message}",
-                goal.Type == "s3"
-                    ? $"check the task role's rights on the bucket ({Advice.Plan} lists them) and that the slots reach S3, then "
-                        + Advice.Snapshot
-                    : $"{Advice.Deploy} rolls the slots to a revision with the shared snapshot folder, then {Advice.Snapshot}",
-                e);
+            throw new StageException($"The snapshot repository {goal.Name} ({goal.Type}) cannot be used: {e.Message}", WayToUseIt(), e);
         }
+    }
+
+    private Remedy WayToUseIt()
+    {
+        if (goal.Type != "s3") return $"{Advice.Deploy} rolls the slots to a revision with the shared folder, then {Advice.Snapshot}";
+        if (goal.Name == RepositoryGoal.BackupName)
+            return $"{Advice.Verify} writes the policies that the bucket and its key need; add them, then {Advice.Snapshot}";
+
+        return $"check the task role's rights on the bucket ({Advice.Plan} lists them) and that the slots reach S3, then {Advice.Snapshot}";
     }
 
     // On a node without rights to the bucket, every future snapshot of its shards would fail.
@@ -66,18 +72,13 @@ public sealed class ClusterSnapshots(ElasticsearchClient client, RepositoryGoal 
 
     // Distributions without x-pack have no snapshot lifecycle management.
     private async Task<(string Policy, bool Put)> EnsurePolicyAsync(
-        string? mode, Task<SlmPolicyInfo?> planned, CancellationToken cancellation)
+        string? mode, Task<IReadOnlyList<SlmPolicyInfo>> present, CancellationToken cancellation)
     {
         if (mode is null)
             return ($"skipped: this Elasticsearch has no snapshot lifecycle management; schedule {Advice.Snapshot} instead", false);
-        var wanted = RepositoryGoal.Nightly with { Repository = goal.Name };
-        var there = await planned;
-        var text = $"{wanted.Id}, {wanted.Schedule}, kept {wanted.ExpireAfter} ({wanted.MinCount} to {wanted.MaxCount})";
-        if (mode != "RUNNING") text += $"; SLM is {mode}: nothing is taken until POST /_slm/start";
-        if (there is not null && there with { LastFailure = null } == wanted)
-            return (there.LastFailure is { } failure ? $"{text}; last failure: {failure}" : text, false);
-        await client.PutSlmPolicyAsync(wanted, cancellation);
-        return (text, true);
+
+        var (text, isChanged) = await new SnapshotPolicies(client, goal).EnsureAsync(await present, cancellation);
+        return (mode == "RUNNING" ? text : $"{text}; SLM is {mode}: nothing is taken until POST /_slm/start", isChanged);
     }
 
     /// <summary>Newest complete snapshot of the whole cluster; null when there is none, or no repository.</summary>
@@ -106,7 +107,7 @@ public sealed class ClusterSnapshots(ElasticsearchClient client, RepositoryGoal 
     /// <summary>Returns the name of the newest snapshot if it lacks shards, or is going to.</summary>
     internal async Task<string?> NewestIfPartialAsync(CancellationToken cancellation)
     {
-        var heads = client.SnapshotHeadsAsync(goal.Name, ElasticsearchClient.AllSnapshots, cancellation);
+        var heads = await WholeSnapshots.NewestHeadsAsync(client, goal.Name, cancellation);
         var newest = await heads.FirstOrDefaultAsync(each => !WholeSnapshots.IsScratch(each.Snapshot), cancellation);
         if (newest is not { IsRunning: true }) return newest is { State: "PARTIAL" } ? newest.Snapshot : null;
 

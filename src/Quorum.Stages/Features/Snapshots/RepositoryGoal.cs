@@ -1,4 +1,5 @@
 using Quorum.Elasticsearch;
+using Quorum.Infra.Config;
 using Quorum.Provisioning;
 using Quorum.Roll;
 using Quorum.Settings;
@@ -14,6 +15,9 @@ public sealed record RepositoryGoal(string Name, string Type, IReadOnlyDictionar
 {
     public const string DefaultName = "quorum";
 
+    /// <summary>The second repository, in a bucket of another region or account.</summary>
+    internal const string BackupName = "quorum-backup";
+
     /// <summary>Nightly, kept for two weeks, but at least three, so that a week of failures does not remove the last ones.</summary>
     public static readonly SlmPolicyInfo Nightly = new(
         "quorum-nightly", "<quorum-nightly-{now/d}>", "0 30 1 * * ?", DefaultName, "14d", 3, 60, null)
@@ -25,10 +29,42 @@ public sealed record RepositoryGoal(string Name, string Type, IReadOnlyDictionar
     {
         ArgumentNullException.ThrowIfNull(settings);
         ArgumentNullException.ThrowIfNull(infra);
-        return settings.Cloud == CloudKind.Aws
+        RepositoryGoal place = settings.Cloud == CloudKind.Aws
             ? new(DefaultName, "s3", new Dictionary<string, string?> { ["bucket"] = infra.SnapshotBucket })
             : new(DefaultName, "fs", new Dictionary<string, string?> { ["location"] = TaskDefinitionSpec.ContainerSnapshotPath });
+        return place with { Schedule = infra.SnapshotPlan.Own, IsTheOnlyOne = infra.SnapshotPlan.Bucket is null };
     }
+
+    internal SnapshotSchedule Schedule { get; init; } = SnapshotPlan.Default.Own;
+
+    /// <summary>The cluster is to have no second repository.</summary>
+    internal bool IsTheOnlyOne { get; init; }
+
+    /// <summary>Each cluster that is ever formed gets a folder of its own, so a repository has one writer for good.</summary>
+    /// <returns>Null when the cluster has no second repository.</returns>
+    internal static RepositoryGoal? ForBackup(QuorumSettings settings, InfraOutputs infra, string clusterUuid)
+    {
+        if (infra.SnapshotPlan.Bucket is not { } bucket) return null;
+
+        var folder = BackupBucket.FolderStart(infra.ClusterName, infra.AccountId, infra.Region) + clusterUuid;
+        var location = new Dictionary<string, string?> { ["location"] = LocalBackupPath(bucket.Name, folder) };
+        var inBucket = new Dictionary<string, string?>(InRegion(bucket.Region))
+        {
+            ["bucket"] = bucket.Name,
+            ["base_path"] = folder,
+
+            // A bucket with ACLs off refuses Elasticsearch's default, "private", from another account.
+            ["canned_acl"] = "bucket-owner-full-control",
+        };
+        RepositoryGoal place = settings.Cloud == CloudKind.Aws ? new(BackupName, "s3", inBucket) : new(BackupName, "fs", location);
+        return place with { Schedule = infra.SnapshotPlan.Backup };
+    }
+
+    /// <summary>From 8.19 on, a repository without these settings looks only in the node's own region.</summary>
+    internal static KeyValuePair<string, string?>[] InRegion(string region) =>
+        [new("region", region), new("endpoint", $"https://s3.{region}.amazonaws.com")];
+
+    internal static string LocalBackupPath(string bucket, string folder) => $"{TaskDefinitionSpec.ContainerBackupPath}/{bucket}/{folder}";
 
     /// <summary>Whether the registered repository matches. Additional settings, such as a rate limit, are allowed.</summary>
     public bool Matches(SnapshotRepository there) =>

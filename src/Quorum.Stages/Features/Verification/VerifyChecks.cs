@@ -1,4 +1,5 @@
 using Quorum.Features.Alarms;
+using Quorum.Features.Verification;
 using Quorum.Foundation;
 using Quorum.Infra;
 using Quorum.Smoke;
@@ -158,6 +159,9 @@ public static class VerifyChecks
             facts => facts.Repositories.Judge(repositories => repositories.Count == 0
                 ? Skip("no snapshot repository is registered")
                 : Pass($"every node reads and writes {string.Join(", ", repositories)}"))),
+        new("backup-bucket", Cluster,
+            $"Turn on the bucket's versioning, and add artifacts/{BackupCheck.BucketPolicyFile} to its policy ({Advice.Docs("backups")})",
+            facts => facts.BackupBucket.Judge(Pass)),
         new("alarm-mails", Cluster,
             AlarmAudience.Remedy.ToString(),
             facts => facts.AlarmMails.Judge(mails => Of(mails.Problems, $"alarms go to {Words.List(mails.Reached)}"))),

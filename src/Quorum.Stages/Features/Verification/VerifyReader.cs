@@ -64,6 +64,7 @@ internal sealed class VerifyReader(AwsClients aws, QuorumSettings settings, Infr
             Bastion = await TryAsync(() => BastionAsync(cancellation)),
             Upgrade = Upgrade(running),
             Repositories = write ? await RepositoriesAsync(client, cancellation) : new Skipped("a dry run writes no test file"),
+            BackupBucket = await BackupCheck.ReadAsync(aws, settings, infra, cancellation),
             AlarmMails = await TryAsync(() => AlarmMailsAsync(cancellation)),
         };
     }

@@ -218,6 +218,9 @@ public sealed record QuorumSettings
     /// <summary>Folder that the embedded AWS's slots share instead of a bucket.</summary>
     public string LocalSnapshotFolder => Path.Combine(LocalFolder, "snapshots");
 
+    /// <summary>Has a folder for each backup bucket. All profiles share it, so that it outlives an embedded AWS.</summary>
+    internal string LocalBackupFolder => Path.Combine(Root, ".nuke", "temp", "backups");
+
     public string LocalEndpoint => $"http://127.0.0.1:{LocalPort}";
 
     /// <summary>Path below which the pipeline keeps SSM parameters, e.g. <c>/quorum/quorum-local</c>.</summary>

@@ -31,6 +31,16 @@ public sealed partial class ElasticsearchClient
         return body;
     }
 
+    /// <summary>Makes each copy read its synonym sets again, and forget the answers that it gave without them.</summary>
+    internal async Task ReloadSynonymsAsync(IEnumerable<string> indices, CancellationToken cancellation)
+    {
+        foreach (var some in InBatches(indices).Select(Escape))
+        {
+            await ChangeAsync(HttpMethod.Post, $"/{some}/_reload_search_analyzers", body: null, cancellation);
+            await ChangeAsync(HttpMethod.Post, $"/{some}/_cache/clear?request=true", body: null, cancellation);
+        }
+    }
+
     /// <summary>Returns the body of each script's PUT, by its name. Search templates are stored scripts.</summary>
     internal async Task<JsonObject> StoredScriptsAsync(CancellationToken cancellation)
     {

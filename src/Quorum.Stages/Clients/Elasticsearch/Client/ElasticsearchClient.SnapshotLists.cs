@@ -34,6 +34,17 @@ public sealed partial class ElasticsearchClient
     internal IAsyncEnumerable<SnapshotInfo> SnapshotHeadsAsync(string repository, string names, CancellationToken cancellation) =>
         NewestFirstAsync<WireSnapshot>(repository, names, withIndices: false, cancellation).Select(each => InfoOf(repository, each));
 
+    /// <summary>
+    /// Lists the snapshots that began since then, without their indices and the newest first. Elasticsearch reads only these from the
+    /// repository, whereas for a page of any size it reads all.
+    /// </summary>
+    internal async Task<List<SnapshotInfo>> SnapshotHeadsSinceAsync(string repository, DateTimeOffset since, CancellationToken cancellation)
+    {
+        var path = $"/_snapshot/{Escape(repository)}/{AllSnapshots}?sort=start_time&from_sort_value={since.ToUnixTimeMilliseconds()}";
+        var listed = Parse<WireListed<WireSnapshot>>(await ListHeadsAsync(path, cancellation)).Snapshots ?? [];
+        return [.. listed.Select(each => InfoOf(repository, each)).Reverse()];
+    }
+
     /// <param name="snapshot">A snapshot's name. Null lists all snapshots, without the sizes of their indices.</param>
     public async Task<IReadOnlyList<SnapshotContent>> SnapshotContentsAsync(
         string repository, string? snapshot, CancellationToken cancellation)

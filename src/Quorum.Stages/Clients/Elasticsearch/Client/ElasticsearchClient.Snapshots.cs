@@ -66,7 +66,18 @@ public sealed partial class ElasticsearchClient
     /// <returns>Null when there is no such policy, or no snapshot lifecycle management (look at <see cref="SlmStatusAsync"/>).</returns>
     public async Task<SlmPolicyInfo?> SlmPolicyAsync(string id, CancellationToken cancellation)
     {
-        var found = (await GetIfKnownAsync<JsonObject>($"/_slm/policy/{Escape(id)}", cancellation))?[id];
+        var found = await GetIfKnownAsync<JsonObject>($"/_slm/policy/{Escape(id)}", cancellation);
+        return PolicyOf(id, found?[id]);
+    }
+
+    internal async Task<IReadOnlyList<SlmPolicyInfo>> SlmPoliciesAsync(CancellationToken cancellation)
+    {
+        var all = await GetIfKnownAsync<JsonObject>("/_slm/policy", cancellation) ?? [];
+        return [.. all.Select(each => PolicyOf(each.Key, each.Value)).OfType<SlmPolicyInfo>()];
+    }
+
+    private static SlmPolicyInfo? PolicyOf(string id, JsonNode? found)
+    {
         if (found?["policy"] is not { } policy) return null;
         var retention = policy["retention"];
         return new(
@@ -88,14 +99,18 @@ public sealed partial class ElasticsearchClient
             ["schedule"] = policy.Schedule,
             ["repository"] = policy.Repository,
             ["config"] = new JsonObject { ["include_global_state"] = true, ["partial"] = policy.Partial },
-            ["retention"] = new JsonObject
-            {
-                ["expire_after"] = policy.ExpireAfter,
-                ["min_count"] = policy.MinCount,
-                ["max_count"] = policy.MaxCount,
-            },
+            ["retention"] = RetentionOf(policy),
         },
         cancellation);
+
+    /// <summary>A count of 0 means no limit. Elasticsearch refuses it as a value.</summary>
+    private static JsonObject RetentionOf(SlmPolicyInfo policy)
+    {
+        var retention = new JsonObject { ["expire_after"] = policy.ExpireAfter };
+        if (policy.MinCount > 0) retention["min_count"] = policy.MinCount;
+        if (policy.MaxCount > 0) retention["max_count"] = policy.MaxCount;
+        return retention;
+    }
 
     private sealed record WireRepository(string Type, Dictionary<string, JsonElement>? Settings = null);
 }

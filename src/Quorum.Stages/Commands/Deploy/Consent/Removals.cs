@@ -5,6 +5,7 @@ using Quorum.Features.Declarations;
 using Quorum.Features.Provisioning;
 using Quorum.Foundation;
 using Quorum.Infra;
+using Quorum.Infra.Config;
 using Quorum.Pipeline;
 using Quorum.Provisioning;
 using Quorum.Secrets;
@@ -30,6 +31,7 @@ internal sealed class Removals(StageContext context)
             .. removals,
             .. Cut("the logs", stack.OfType(AwsTypes.LogGroup).Max(group => group.Number("retentionInDays")), wanted.LogRetentionDays),
             .. Cut("deleted files of snapshots", VersionDays(stack), wanted.SnapshotVersionDays),
+            .. OfSnapshots(present.SnapshotPlan, wanted.Snapshots),
             .. OfNetworks(stack, wanted),
         ];
     }
@@ -84,6 +86,18 @@ internal sealed class Removals(StageContext context)
         };
         var cuts = Retention.Cuts(change, set.Before, set.After).Select(cut => new Removal(cut) { IsCut = true });
         return removal is null ? cuts : cuts.Prepend(removal);
+    }
+
+    private static IEnumerable<Removal> OfSnapshots(SnapshotPlan present, SnapshotPlan wanted)
+    {
+        var removals = Cut("snapshots", present.Days, wanted.Days).ToList();
+        if (wanted.Own.Every > present.Own.Every) removals.Add(new($"take fewer snapshots: {present.Interval} → {wanted.Interval}"));
+        if (present.Bucket is null) return removals;
+        if (present.Bucket != wanted.Bucket) return [.. removals, new($"end the backups in {present.Bucket.Name}")];
+
+        if (wanted.Backup.Every > present.Backup.Every)
+            removals.Add(new($"take fewer backups: {present.BackupInterval} → {wanted.BackupInterval}"));
+        return [.. removals, .. Cut("backups", present.BackupDays, wanted.BackupDays)];
     }
 
     /// <summary>The rules of the interface endpoints follow the VPC, and those of a load balancer that goes are not told again.</summary>

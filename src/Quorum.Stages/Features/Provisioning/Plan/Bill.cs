@@ -1,5 +1,6 @@
 using System.Text;
 using Quorum.Clients.Pricing;
+using Quorum.Infra.Config;
 using Quorum.Provisioning;
 using Quorum.Provisioning.Plan;
 
@@ -52,7 +53,23 @@ internal static class Bill
         $"Prices: on demand, before tax, from {prices.Source}.\n"
         + "Not counted: traffic, requests, the balancer's capacity units, CPU credits, "
         + "stored snapshots and images, logs"
-        + (BilledItems.HasContainerInsights(graph) ? ", Container Insights.\n" : ".\n");
+        + (BilledItems.HasContainerInsights(graph) ? ", Container Insights.\n" : ".\n")
+        + SnapshotNotes(StackSlots.Told(graph));
+
+    /// <summary>The price of snapshots depends on how much the data changes, which no graph knows.</summary>
+    private static string SnapshotNotes(InfraOutputs? cluster)
+    {
+        if (cluster?.Snapshots is not { } plan) return "";
+
+        var notes = Describe("Snapshots", plan.Own);
+        if (plan.Bucket is not { } bucket) return notes;
+
+        var transfer = $"Each GB that goes to {bucket.Region} costs about 0.065 USD for the NAT gateway and the transfer.\n";
+        return notes + Describe($"Backups in {bucket.Name}", plan.Backup) + (bucket.Region == cluster.Region ? "" : transfer);
+
+        static string Describe(string what, SnapshotSchedule schedule) =>
+            $"{what}: {TimeSpan.FromDays(30) / schedule.Every:0} a month, which store the data and its changes of {schedule.Days} days.\n";
+    }
 
     private static IEnumerable<BilledItem> Difference(IEnumerable<BilledItem> before, IEnumerable<BilledItem> after) =>
         after.Concat(before.Select(item => item with { Count = -item.Count }))

@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Net;
 using Quorum.Elasticsearch;
-using Quorum.Features.Snapshots.Choice;
 using Quorum.Foundation;
 using Quorum.Rollout;
 using Quorum.Smoke;
@@ -22,7 +21,7 @@ internal static class HostChecks
     /// <summary>Includes the time of a request through RunCommand. AWS refuses signatures that are off by 5 minutes.</summary>
     private static readonly TimeSpan SkewToUs = TimeSpan.FromMinutes(2);
 
-    private static readonly TimeSpan MaxSnapshotAge = TimeSpan.FromHours(26), MinCertificateLeft = TimeSpan.FromDays(30);
+    private static readonly TimeSpan MinCertificateLeft = TimeSpan.FromDays(30);
 
     public static SmokeCheck[] All =>
     [
@@ -44,11 +43,11 @@ internal static class HostChecks
                 : Skip("the cluster is reached by plain HTTP")) { Settles = seen => seen.Certificates.Error is not null },
         new("snapshot-age",
             $"{Advice.Snapshot} registers the repository, takes and verifies one now; GET /_slm/policy says why the scheduled one failed",
-            (seen, _) => seen.Repositories.Judge(repositories => repositories.Count == 0
+            (seen, expected) => seen.Repositories.Judge(repositories => repositories.Count == 0
                 ? Fail("no snapshot repository is registered")
-                : seen.Snapshots.Judge(snapshots => SnapshotAge(snapshots, repositories, seen))))
+                : seen.Snapshots.Judge(_ => InTime(SnapshotAge.Of(seen, expected.Snapshots)))))
         {
-            Settles = seen => seen.Repositories.Error is not null || seen.Snapshots.Error is not null,
+            Settles = seen => seen.Repositories.Error is not null || seen.Snapshots.Error is not null || seen.UnreadRepositories.Count > 0,
         },
         new("health-report",
             "GET /_health_report/<indicator> gives impacts and a diagnosis for each indicator",
@@ -123,23 +122,8 @@ internal static class HostChecks
     private static TimeSpan LeastLeft(CertificateInfo certificate) =>
         certificate.Path.EndsWith("https.crt", StringComparison.Ordinal) ? TimeSpan.Zero : MinCertificateLeft;
 
-    private static Finding SnapshotAge(
-        IReadOnlyList<SnapshotInfo> snapshots, IReadOnlyList<SnapshotRepository> repositories, SmokeObservation seen)
-    {
-        // The snapshots in a repository that is only read are another cluster's.
-        var foreign = repositories.Where(each => each.Settings.GetValueOrDefault("readonly") == "true");
-        var own = snapshots.Where(snapshot => foreign.All(each => each.Name != snapshot.Repository));
-        var newest = seen.Shards.Value is null
-            ? own.Where(WholeSnapshots.IsOwn).MaxBy(snapshot => snapshot.Ended)
-            : WholeSnapshots.Newest(own, seen.Shards.Value.Select(copy => copy.Index));
-        var places = Words.List(repositories.Select(repository => repository.Name));
-        if (newest is null) return Fail($"no successful snapshot in {places} holds the whole cluster");
-
-        var age = seen.At - newest.Ended!.Value;
-        var text = string.Create(CultureInfo.InvariantCulture, $"{newest.Repository}/{newest.Snapshot} is {age.TotalHours:0.#} h old");
-        var newer = own.Any(other => other.Ended > newest.Ended) ? "; no newer one holds the whole cluster" : "";
-        return age <= MaxSnapshotAge ? Pass(text) : Fail($"{text}, allowed {MaxSnapshotAge.TotalHours:0} h{newer}");
-    }
+    private static Finding InTime(List<SnapshotAge> ages) =>
+        Of([.. ages.Where(age => !age.IsInTime).Select(age => age.Text)], string.Join("; ", ages.Select(age => age.Text)));
 
     // An indicator is unknown when it has nothing to check, e.g. without a repository.
     private static IEnumerable<KeyValuePair<string, HealthIndicator>> Bad(HealthReport report) =>

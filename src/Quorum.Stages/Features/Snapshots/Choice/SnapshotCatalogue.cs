@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Quorum.Elasticsearch;
+using Quorum.Foundation;
 using Quorum.Rollout;
 using Quorum.Snapshots;
 
@@ -22,6 +23,22 @@ internal sealed class SnapshotCatalogue(ElasticsearchClient client, string repos
     {
         var heads = client.SnapshotHeadsAsync(repository, ElasticsearchClient.AllSnapshots, cancellation);
         return new(client, repository, await heads.Select(Unread).Reverse().ToListAsync(cancellation));
+    }
+
+    /// <summary>Returns the catalogue of the snapshots that had ended before this time. Each shard of those was saved before it.</summary>
+    /// <exception cref="StageException">There is none.</exception>
+    public SnapshotCatalogue Before(DateTimeOffset time)
+    {
+        var ended = all.FindAll(each => each.State is "SUCCESS" or "PARTIAL");
+        var earlier = ended.FindAll(each => each.EndTimeInMillis < time.ToUnixTimeMilliseconds());
+        if (earlier.Count > 0) return new(client, repository, earlier);
+
+        var oldest = ended is [] ? "" : $" The oldest ended at {Day(ended.Min(each => each.EndTimeInMillis))}.";
+        throw new StageException(
+            $"Nothing was changed: no snapshot in {repository} ended before {Durations.Day(time)}.{oldest}",
+            $"check the time and its zone, or look in another repository with --restore-from: {Advice.Docs("restore")}");
+
+        static string Day(long millis) => Durations.Day(DateTimeOffset.FromUnixTimeMilliseconds(millis));
     }
 
     /// <summary>Reads what is needed to choose for this request.</summary>

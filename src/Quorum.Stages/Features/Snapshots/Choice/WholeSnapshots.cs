@@ -16,6 +16,9 @@ internal static partial class WholeSnapshots
     /// <summary>What another snapshot held this shortly before is expected in a whole one too.</summary>
     private static readonly TimeSpan Recently = TimeSpan.FromHours(26);
 
+    /// <summary>The first finds a frequent snapshot, and the second a nightly one.</summary>
+    private static readonly TimeSpan[] Lookbacks = [TimeSpan.FromHours(3), TimeSpan.FromHours(27)];
+
     /// <summary>Returns true for a snapshot that a drill or a restore took for its own work.</summary>
     public static bool IsScratch(string snapshot) => Scratch().IsMatch(snapshot);
 
@@ -35,7 +38,7 @@ internal static partial class WholeSnapshots
     {
         var recent = new List<SnapshotInfo>();
         var opened = new HashSet<string>();
-        await foreach (var head in client.SnapshotHeadsAsync(repository, ElasticsearchClient.AllSnapshots, cancellation))
+        await foreach (var head in await NewestHeadsAsync(client, repository, cancellation))
         {
             var needsIndices = MayBeWhole(head) && !IsOwn(head) && opened.Count < MostOpened && opened.Add(head.Policy ?? head.Snapshot);
             recent.AddRange(needsIndices ? await client.SnapshotsAsync(repository, head.Snapshot, cancellation) : [head]);
@@ -43,6 +46,19 @@ internal static partial class WholeSnapshots
         }
 
         return recent;
+    }
+
+    /// <summary>Lists snapshots, the newest first, at least back to a whole one of Quorum's.</summary>
+    public static async Task<IAsyncEnumerable<SnapshotInfo>> NewestHeadsAsync(
+        ElasticsearchClient client, string repository, CancellationToken cancellation)
+    {
+        foreach (var span in Lookbacks)
+        {
+            var heads = await client.SnapshotHeadsSinceAsync(repository, client.Clock.Now - span, cancellation);
+            if (heads.Exists(IsOwn)) return heads.ToAsyncEnumerable();
+        }
+
+        return client.SnapshotHeadsAsync(repository, ElasticsearchClient.AllSnapshots, cancellation);
     }
 
     /// <summary>Returns the newest whole snapshot of a running cluster, or null.</summary>
@@ -99,7 +115,7 @@ internal static partial class WholeSnapshots
         snapshot is { State: "SUCCESS", IncludeGlobalState: true } && !IsScratch(snapshot.Snapshot);
 
     private static bool IsOwn(string snapshot, string? policy) =>
-        policy is null ? TakenByCommand().IsMatch(snapshot) : policy == RepositoryGoal.Nightly.Id;
+        policy is null ? TakenByCommand().IsMatch(snapshot) : SnapshotPolicies.IsOwn(policy);
 
     [GeneratedRegex(@"^quorum-.+-\d{8}-\d{6}-\d{3}\z")]
     private static partial Regex TakenByCommand();

@@ -12,6 +12,9 @@ internal sealed class IndexRestore(
     /// <summary>An earlier run has corrected the aliases. People may have changed them since.</summary>
     public bool HasAliases { get; init; }
 
+    /// <summary>The snapshot is another cluster's, which may have had more nodes.</summary>
+    public bool FitsReplicas { get; init; }
+
     /// <summary>Is called once the aliases are corrected, before the wait for the shards.</summary>
     public Func<Task> NoteAliasesAsync { get; init; } = () => Task.CompletedTask;
 
@@ -29,6 +32,7 @@ internal sealed class IndexRestore(
 
         var restored = plan.Indices.Select(index => settings.GetValueOrDefault(index.As)).OfType<IndexSettings>();
         await ArchivedSettings.ClearAsync(client, restored, warn, cancellation);
+        if (FitsReplicas) await SurplusReplicas.RemoveAsync(client, plan.Site, restored, warn, cancellation);
         await new RestoredLifecycles(client, watch.Clock, warn).SettleAsync(restored, cancellation);
         await new RestoredRetentions(client, watch.Clock, warn).SettleAsync(plan.Indices, cancellation);
         WarnOfLoneBackingIndices(plan);

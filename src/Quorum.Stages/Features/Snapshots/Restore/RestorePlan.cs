@@ -212,9 +212,15 @@ public sealed class RestorePlan
             .ToList();
         if (taken.Count > 0)
         {
-            yield return new(
-                $"a restore overwrites nothing, and these exist: {Listed(taken)}",
-                $"restore under new names: {Advice.Again.With("--restore-prefix", $"restored-{Request.Prefix}")}");
+            Remedy beside = $"restore under new names: {Advice.Again.With("--restore-prefix", $"restored-{Request.Prefix}")}";
+            Remedy instead = $"or delete this cluster's data first, with consent: {Advice.Again.With("--restore-replace")}";
+            var remedy = Request switch
+            {
+                { Replaces: true } => $"delete or rename them, then {Advice.Again}",
+                { From: not null, Prefix: "" } => Remedy.Join([beside, instead]),
+                _ => beside,
+            };
+            yield return new($"a restore overwrites nothing, and these exist: {Listed(taken)}", remedy);
             yield break;
         }
 

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.RegularExpressions;
@@ -26,6 +27,15 @@ public sealed partial record RestoreRequest(
 
     public bool IsWholeCluster => this is { Indices: [], Features: [], Prefix: "" };
 
+    /// <summary>Only snapshots that had ended by then count.</summary>
+    internal DateTimeOffset? Before { get; init; }
+
+    /// <summary>What the cluster has under the names that are asked for is deleted first.</summary>
+    internal bool Replaces { get; init; }
+
+    /// <summary>The time as it is typed.</summary>
+    internal string? BeforeText => Before?.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
+
     /// <summary>
     /// A hash of all parameters. A repeated command has the same key, and so recognises the record of its interrupted
     /// run.
@@ -35,6 +45,7 @@ public sealed partial record RestoreRequest(
         get
         {
             var parameters = $"{Snapshot} {string.Join('+', Indices)} {string.Join('+', Features)} {Prefix} {From}";
+            if (Before is not null || Replaces) parameters += $" {BeforeText} {Replaces}";
             return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(parameters)));
         }
     }
@@ -45,13 +56,28 @@ public sealed partial record RestoreRequest(
         string? indices = null,
         string? features = null,
         string? prefix = null,
-        string? from = null)
+        string? from = null) => Read(snapshot, indices, features, prefix, from, before: null, replaces: false);
+
+    /// <inheritdoc cref="Read(string, string, string, string, string)"/>
+    internal static RestoreRequest Read(
+        string? snapshot, string? indices, string? features, string? prefix, string? from, string? before, bool replaces)
     {
-        var indexNames = indices?.Split('+') ?? [];
+        // A refresh takes the other cluster's data, and leaves this one's settings and policies as they are.
+        var indexNames = indices?.Split('+') ?? (replaces ? ["*"] : []);
         var featureNames = features?.Split('+') ?? [];
-        var request = new RestoreRequest(snapshot, indexNames, featureNames, prefix ?? "", from);
+        var request = new RestoreRequest(snapshot, indexNames, featureNames, prefix ?? "", from)
+        {
+            Before = TimeOf(before),
+            Replaces = replaces,
+        };
 
         var problems = new List<InputProblem>();
+        if (before is not null && request.Before is null)
+            problems.Add(new("RestoreBefore", before, "expected a time with its zone, e.g. 2027-01-31T14:05Z or 2027-01-31T15:05+01:00"));
+        if (replaces && from is null)
+            problems.Add(new("RestoreReplace", "true", "add --restore-from: only another cluster's data replaces this one's"));
+        if (replaces && prefix is not null) RefusePrefix("leave it out with RestoreReplace, which keeps the names");
+
         Expect(
             Name(), "RestoreSnapshot", [snapshot],
             "a snapshot's name or its beginning, e.g. quorum-nightly-2027.01.31");
@@ -76,6 +102,14 @@ public sealed partial record RestoreRequest(
         }
 
         void RefusePrefix(string why) => problems.Add(new("RestorePrefix", request.Prefix, why));
+    }
+
+    /// <summary>A time without its zone is refused, because an hour's difference can choose a snapshot that has the mistake.</summary>
+    private static DateTimeOffset? TimeOf(string? text)
+    {
+        string[] forms = ["yyyy-MM-dd'T'HH:mmzzz", "yyyy-MM-dd'T'HH:mm:ss.FFFFFFFzzz"];
+        var plain = text?.Replace(" UTC", "Z", StringComparison.Ordinal).Replace("Z", "+00:00", StringComparison.Ordinal).Replace(' ', 'T');
+        return DateTimeOffset.TryParseExact(plain, forms, CultureInfo.InvariantCulture, DateTimeStyles.None, out var time) ? time : null;
     }
 
     internal static bool IsName(string text) => Name().IsMatch(text);

@@ -173,7 +173,7 @@ public static partial class RestoreSelection
             names.Contains(name) || wildcards.Any(pattern => Matches(pattern, name) && (IsUserData(name) || pattern[0] == '.'));
     }
 
-    private static bool Matches(string pattern, string name) =>
+    internal static bool Matches(string pattern, string name) =>
         FileSystemName.MatchesSimpleExpression(pattern, name, ignoreCase: false);
 
     // Lifecycle actions put words such as "shrink-x1y2-" in front.

@@ -99,6 +99,9 @@ public sealed record RestoreSite(
         return bytes * (1 + ReplicasOf(index));
     });
 
+    /// <summary>No node holds two copies of a shard. One replica always stays, because a node may only be out for a moment.</summary>
+    internal int MostReplicas(IndexSettings index) => Math.Max(1, NodesOf(TierOf(index)).Count() - 1);
+
     /// <param name="tier">Null means all data nodes.</param>
     public long RoomOf(string? tier) => NodesOf(tier).Sum(node => Room.GetValueOrDefault(node.Name));
 
@@ -152,14 +155,15 @@ public sealed record RestoreSite(
 
     private int ReplicasOf(RestoredIndex index)
     {
-        var setting = Indices.GetValueOrDefault(index.Name)?["index.number_of_replicas"];
-        return int.TryParse(setting, out var replicas) ? replicas : 1;
+        var original = Indices.GetValueOrDefault(index.Name);
+        return int.TryParse(original?["index.number_of_replicas"], out var replicas) ? Math.Min(replicas, MostReplicas(original!)) : 1;
     }
 
-    private string? TierOf(RestoredIndex index)
+    private string? TierOf(RestoredIndex index) => TierOf(Indices.GetValueOrDefault(index.Name));
+
+    private string? TierOf(IndexSettings? index)
     {
-        var tiers = Indices.GetValueOrDefault(index.Name)?["index.routing.allocation.include._tier_preference"]
-            ?.Split(',', Items) ?? [];
+        var tiers = index?["index.routing.allocation.include._tier_preference"]?.Split(',', Items) ?? [];
         return tiers.FirstOrDefault(tier => NodesOf(tier).Any()) ?? tiers.FirstOrDefault();
     }
 

@@ -36,6 +36,14 @@ public sealed partial class RestoreSource
         if (settings.Cloud == CloudKind.Aws)
         {
             Repository = new(name, "s3", InBucket(place, settings));
+            var bucket = Repository.Settings["bucket"];
+            if (bucket != settings.Infra.SnapshotBucket && !Repository.Settings.ContainsKey("region")) BucketWithoutRegion = bucket;
+            return;
+        }
+
+        if (IsInFolder(place) && place.Name == settings.Infra.Snapshots.Bucket?.Name)
+        {
+            Repository = ReadOnlyFolder(name, RepositoryGoal.LocalBackupPath(BucketOf(place, settings), place.Folder));
             return;
         }
 
@@ -43,10 +51,15 @@ public sealed partial class RestoreSource
         if (place.Folder == "") _copy = (FolderOf(place.Name!, settings, option), Path.Combine(settings.LocalSnapshotFolder, name));
 
         var location = $"{TaskDefinitionSpec.ContainerSnapshotPath}/{(_copy is null ? path.TrimStart('/') : name)}";
-        Repository = new(name, "fs", new Dictionary<string, string?> { ["readonly"] = "true", ["location"] = location });
+        Repository = ReadOnlyFolder(name, location);
     }
 
+    private RestoreSource(RepositoryGoal repository, string key) => (Repository, Key) = (repository, key);
+
     public RepositoryGoal Repository { get; }
+
+    /// <summary>The bucket, if neither its name nor the person has told its region.</summary>
+    internal string? BucketWithoutRegion { get; }
 
     /// <summary>Identifies the bucket and the folder.</summary>
     internal string Key { get; }
@@ -64,6 +77,9 @@ public sealed partial class RestoreSource
         var place = SourcePlace.Parse(from)!;
         return IsInFolder(place) ? $"quorum-from-{place.Name}-{KeyOf(from)}" : $"quorum-from-{place.Name ?? place.Folder}";
     }
+
+    internal RestoreSource In(string region) =>
+        new(Repository with { Settings = Repository.Settings.Concat(RepositoryGoal.InRegion(region)).ToDictionary() }, Key);
 
     /// <returns>False when it was registered already.</returns>
     public async Task<bool> OpenAsync(ElasticsearchClient client, CancellationToken cancellation)
@@ -90,6 +106,9 @@ public sealed partial class RestoreSource
         }
     }
 
+    private static RepositoryGoal ReadOnlyFolder(string name, string location) =>
+        new(name, "fs", new Dictionary<string, string?> { ["readonly"] = "true", ["location"] = location });
+
     private static bool IsInFolder(SourcePlace place) => place is { Name: not null, Folder: not "" };
 
     private static void CopyFolder(string from, string to)
@@ -113,16 +132,14 @@ public sealed partial class RestoreSource
         if (place.Folder != "") values["base_path"] = place.Folder;
 
         var region = place.Region ?? Region().Match(bucket).Value;
-        if (isOwn || region == "") return values;
-
-        values["region"] = region;
-        values["endpoint"] = $"https://s3.{region}.amazonaws.com";
-        return values;
+        return isOwn || region == "" ? values : values.Concat(RepositoryGoal.InRegion(region)).ToDictionary();
     }
 
     private static string BucketOf(SourcePlace place, QuorumSettings settings)
     {
         var readable = settings.Infra.RestoreFrom;
+        if (settings.Infra.Snapshots.Bucket is { } backups) readable = [.. readable, $"{backups.Name}/{settings.ClusterName}"];
+
         var matching = readable.Select(entry => entry.Split('/')[0]).Distinct().Where(IsMeant).Where(MayBeRead).ToList();
         if (matching.Contains(place.Name!)) return place.Name!;
         if (matching.Count == 1) return matching[0];
