@@ -37,6 +37,9 @@ public sealed class Access : Part
         // decide how far those rights may go.
         List<Output<Statement[]>> allRights = [instanceRights, executionRights, taskRights];
         if (config.Bastion) allRights.Add(bastionRights);
+
+        // The boundary has room for only one statement that writes objects, so the backup's covers both buckets there.
+        if (config.BackupBucket != "") allRights.Add(snapshots.Bucket.Arn.Apply(arn => new[] { BackupRights.Writing($"{arn}/*") }));
         var boundary = Boundary("boundary", "At most what the cluster's roles do together", allRights);
 
         var instanceRole = AddRole("instance", "ec2", "Instances of the slots", instanceRights, boundary);

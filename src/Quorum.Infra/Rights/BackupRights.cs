@@ -37,16 +37,19 @@ internal sealed class BackupRights(InfraConfig config, BackupBucket bucket)
     [
         Allow("FindsItsBackups", "s3:GetBucketLocation ListBucket ListBucketMultipartUploads ListBucketVersions", [bucket.Arn]),
         Allow("ReadsItsPredecessors", "s3:GetBucketLocation GetObject ListBucket", [bucket.Arn, $"{bucket.Arn}/{config.ClusterName}/*"]),
-
-        // Each upload names an ACL, which gives the object to the bucket's owner.
-        Allow("WritesOnlyItsOwnFolder", "s3:AbortMultipartUpload DeleteObject ListMultipartUploadParts PutObject PutObjectAcl",
-            [$"{bucket.Arn}/{BackupBucket.FolderStart(config.ClusterName, config.AccountId, config.Region)}*"]),
+        Writing($"{bucket.Arn}/{BackupBucket.FolderStart(config.ClusterName, config.AccountId, config.Region)}*"),
     ];
 
     private Statement Destroying => Allow(
         "DestroysNothingForGood",
         "s3:DeleteBucket DeleteBucketPolicy DeleteObjectVersion PutBucketPolicy PutBucketVersioning PutLifecycleConfiguration",
         [bucket.Arn, $"{bucket.Arn}/*"]);
+
+    /// <summary>Each upload names an ACL, which gives the object to the bucket's owner.</summary>
+    public static Statement Writing(string objects) => Allow(
+        "WritesOnlyItsOwnFolder",
+        "s3:AbortMultipartUpload DeleteObject GetObject ListMultipartUploadParts PutObject PutObjectAcl",
+        [objects]);
 
     private static Statement OnTheKey(string[] resources, params (string, string, string[])[] when) =>
         Allow("BackupsAreEncrypted", "kms:Decrypt GenerateDataKey", resources, when);

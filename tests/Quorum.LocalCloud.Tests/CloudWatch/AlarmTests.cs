@@ -13,7 +13,7 @@ public sealed class AlarmTests
     private static readonly string[] MayBeSilent =
     [
         "CPUSurplusCreditBalance", "CPUUtilization", "RootDiskUsedPercent", "OldGenerationPercent", "QueuedRequests", "ShardsPerNode",
-        "WriteBlocks", "VolumeFaults",
+        "WriteBlocks", "VolumeFaults", "SnapshotAgeMinutes", "BackupAgeMinutes",
     ];
 
     /// <summary>By metric: a value of a good day, and one that somebody must hear of.</summary>

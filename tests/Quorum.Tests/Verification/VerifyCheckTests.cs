@@ -34,6 +34,7 @@ public sealed class VerifyCheckTests
         Bastion = new BastionFact("i-9", "Online", true),
         Upgrade = "8.16.6 → 8.17.2",
         Repositories = Reading.List("quorum"),
+        BackupBucket = "acme-backups keeps the versions of deleted files",
         AlarmMails = new AlarmAudience(["Ann@example.org"], [new("ann@example.org", true), new("gone@example.org", false)]),
     };
 
@@ -53,6 +54,8 @@ public sealed class VerifyCheckTests
             f => f with { AlarmMails = new AlarmAudience(["ann@example.org"], [new("ann@example.org", false)]) }),
         new("somebody who unsubscribed", "alarm-mails", "ann@example.org is not subscribed",
             f => f with { AlarmMails = new AlarmAudience(["ann@example.org"], [new("bob@example.org", true)]) }),
+        new("a backup bucket without versions", "backup-bucket", "versioning is off",
+            f => f with { BackupBucket = new Failed("versioning is off in acme-backups") }),
         new("the root user", "not-root", "root user", f => f with { CallerArn = "arn:aws:iam::000000000000:root" }),
         new("a role that trusts somebody else", "execution-role", "sts:AssumeRole", f => f with
         {

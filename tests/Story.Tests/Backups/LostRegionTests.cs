@@ -7,6 +7,8 @@ namespace Quorum.Stories.Backups;
 /// <summary>The first embedded AWS is gone, and the runbook makes a cluster with the data from the backup and the checkout.</summary>
 public sealed class LostRegionTests : Story
 {
+    internal const string Runbook = "region-lost";
+
     private const string Orders = "shop-orders", LostFolder = ".nuke/temp/lost";
 
     internal static readonly RealTrial[] Trials =
@@ -92,7 +94,7 @@ public sealed class LostRegionTests : Story
         await lab.MustAsync("LocalDown");
         Directory.Move(lab.Settings.LocalFolder, lab.At(LostFolder));
 
-        var page = new Page("docs/runbooks/region-lost.md");
+        var page = new Page($"docs/runbooks/{Runbook}.md");
         lab.EditAsShownOn(page);
         foreach (var command in (string[])["ProvisionInfra", "Verify", "Deploy"])
             await lab.MustAsync(page.Take($"./build.sh {command} --profile prod"));

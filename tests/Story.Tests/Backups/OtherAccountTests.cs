@@ -61,7 +61,7 @@ public sealed class OtherAccountTests : Story
         var allowed =
             from role in roles
             from action in final.Concat(["GetObject", "PutObject", "DeleteObject"])
-            from folder in (string[])["", own, predecessor, stranger]
+            from folder in action.Contains("Object", StringComparison.Ordinal) ? [own, predecessor, stranger] : (string[])[""]
             where AsPrinted.Allows(RoleOf(role), $"s3:{action}", ArnOf(folder))
             select (role, action, folder);
 

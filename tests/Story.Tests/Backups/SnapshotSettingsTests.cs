@@ -28,7 +28,8 @@ public sealed class SnapshotSettingsTests : Story
         Lab.Set("InfraOptions", "");
         await Lab.MustAsync("Snapshot");
         Assert.Equal("35d", $"{(await Lab.GetAsync("/_slm/policy"))["quorum-nightly"]!["policy"]!["retention"]!["expire_after"]}");
-        Assert.Contains("shorten the retention of snapshots: 90 → 14 days", (await Lab.MustAsync("Plan")).Output, StringComparison.Ordinal);
+        var plan = await Lab.MustAsync("Plan");
+        Assert.Contains("shorten the retention of snapshots: 90 → 14 days", plan.Output, StringComparison.Ordinal);
 
         await Lab.MustAsync("Deploy");
         Assert.Equal(["quorum-frequent", "quorum-nightly"], await Lab.PoliciesAsync());

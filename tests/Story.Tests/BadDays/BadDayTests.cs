@@ -1,3 +1,5 @@
+using Quorum.Stories.Backups;
+
 namespace Quorum.Stories.BadDays;
 
 /// <summary>The table of bad days on simulated nodes. <c>QUORUM_DAYS=a+b</c> chooses rows.</summary>
@@ -19,11 +21,12 @@ public sealed class BadDayTests
         await day.PlayAsync(lab);
     }
 
+    // A day ends with the cluster that it began with, so a lost region has a story of its own.
     [Fact]
     public void Runbooks_EachOfThem_IsARow() => Assert.Equal(
         Directory.GetFiles(Path.Combine(ProcessRun.Repository, "docs", "runbooks")).Select(Path.GetFileNameWithoutExtension)
             .Except(["README"]).Order(),
-        BadDay.All.Select(day => day.Runbook).OfType<string>().Distinct().Order());
+        BadDay.All.Select(day => day.Runbook).OfType<string>().Append(LostRegionTests.Runbook).Distinct().Order());
 
     [Fact]
     public async Task Troubles_OfTheRunbooks_AreNotSeenOnAGoodDay()

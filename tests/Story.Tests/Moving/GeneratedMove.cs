@@ -83,6 +83,7 @@ internal sealed class GeneratedMove
             await RequireNamedAsync(await RunAsync($"{move} --dry-run"), part);
             await RoundsAsync(move, part);
             var last = await SwitchOverAsync(move, part);
+            if (_life.Events.Contains(GivenUp(part))) await BlockAsAdvisedAsync(last, part);
 
             _life.Retire(index => IsOf(part, index));
             var names = await _answers.RequireAsync(index => parts[..(place + 1)].Any(moved => IsOf(moved, index)), IsNamed);
@@ -147,7 +148,7 @@ internal sealed class GeneratedMove
 
     private async Task GiveUpAsync(string command, string part)
     {
-        _life.Events.Add($"a move given up: {part}*");
+        _life.Events.Add(GivenUp(part));
         var others = (await IdentitiesAsync()).Keys.Where(index => !IsOf(part, index)).ToHashSet();
         Require(!(await RunAsync(command)).Succeeded, "law 4: a move is given up without consent");
         await ConfirmAsync(command);
@@ -184,6 +185,19 @@ internal sealed class GeneratedMove
 
         return last;
     }
+
+    /// <summary>After a move was given up, the last round is the first. To it, each block may be the switch-over's.</summary>
+    private async Task BlockAsAdvisedAsync(LabRun last, string part)
+    {
+        var told = last.Output.Split('\n').Where(line => line.Contains("index.blocks.write=true ends that", StringComparison.Ordinal));
+        foreach (var (index, _) in _life.Differences.Where(each => IsOf(part, each.Index)))
+        {
+            if (told.Any(line => line.Contains(index, StringComparison.Ordinal)))
+                await _here.SendAsync("PUT", $"/{index}/_settings", """{"index.blocks.write":true}""");
+        }
+    }
+
+    private static string GivenUp(string part) => $"a move given up: {part}*";
 
     private async Task WriteLateAsync(string move, string part)
     {

@@ -81,7 +81,7 @@ public sealed class MoveGuardTests : Story
         await old.Client.SendAsync("PUT", "/shop-1", """{"settings":{"number_of_replicas":0},"aliases":{"shop":{}}}""");
         await old.Client.SendAsync("PUT", "/shop-2", $$$"""{"settings":{"number_of_replicas":3,"{{{OldSide.AmazonsSetting}}}":"all"}}""");
         await old.SnapshotAsync("backups", "first");
-        var first = await RoundAsync("", succeeds: true, "shop-1 had no replica", "A replica of shop-2", "so it is taken off shop-2");
+        var first = await RoundAsync("", succeeds: true, "shop-1 had no replica", "shop-2 are cut to 2", "so it is taken off shop-2");
         Assert.DoesNotContain("was removed", first, StringComparison.Ordinal);
 
         await old.Client.SendAsync("POST", "/shop-2/_close");

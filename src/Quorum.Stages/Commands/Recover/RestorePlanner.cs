@@ -23,7 +23,8 @@ internal sealed class RestorePlanner(RestoreSession session)
 
         // The record is written after the deletion, so a run that finds it deletes nothing that has come since.
         var replaced = ReplacedData.None;
-        if (request.Replaces && Record is null) (replaced, site) = await ReplacedData.ReadAsync(session.Client, request, site, Cancellation);
+        if (request.Replaces && Record is null)
+            (replaced, site) = await ReplacedData.ReadAsync(session.Client, request, site, Cancellation);
 
         var (choice, snapshots) = await ChooseAsync(request, site);
         var plans = await PlansOfAsync(choice, site);

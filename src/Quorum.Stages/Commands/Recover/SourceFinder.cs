@@ -1,4 +1,5 @@
 using Quorum.Clients.Aws;
+using Quorum.Clients.Aws.Buckets;
 using Quorum.Features.Snapshots.Restore;
 using Quorum.Foundation;
 using Quorum.Infra.Config;

@@ -39,7 +39,8 @@ internal sealed record MoveMark(string Source, long Taken, bool HasAliases, long
         if (index?[Setting]?.Split('_') is not [var from, var taken, var aliases, var writes, .. var more]) return null;
         if (from != (source ?? from) || Number(taken) is not { } time || time > LastMillisecond) return null;
 
-        return new(from, time, aliases == "aliases", Number(writes), Number(more.FirstOrDefault())) { StaysReadOnly = more.Contains(ReadOnly) };
+        var bytes = Number(more.FirstOrDefault());
+        return new(from, time, aliases == "aliases", Number(writes), bytes) { StaysReadOnly = more.Contains(ReadOnly) };
     }
 
     /// <returns>Null when a primary does not answer.</returns>

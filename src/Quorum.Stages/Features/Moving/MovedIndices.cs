@@ -115,7 +115,10 @@ internal sealed class MovedIndices(
             Aliases = request.IsLast && plan.TakesSnapshotsAliases,
             Ignored = request.IsLast && plan.Old is null ? NeverRestored : [.. NeverRestored, DefinitionGap.Policy],
         };
-        var mark = new MoveMark(source.Key, plan.Snapshot.StartTimeInMillis, order.Aliases) { StaysReadOnly = plan.StaysReadOnly(names[0]) };
+        var mark = new MoveMark(source.Key, plan.Snapshot.StartTimeInMillis, order.Aliases)
+        {
+            StaysReadOnly = plan.StaysReadOnly(names[0]),
+        };
         var settings = new JsonObject { [MoveMark.Setting] = $"{mark}", [MoveMark.Block] = "true" };
         try
         {

@@ -1,4 +1,5 @@
 using Quorum.Clients.Aws;
+using Quorum.Clients.Aws.Buckets;
 using Quorum.Features.Provisioning;
 using Quorum.Features.Stacks.Engines;
 using Quorum.Foundation;

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Quorum.Aws;
 using Quorum.Clients.Aws;
+using Quorum.Clients.Aws.Buckets;
 using Quorum.Foundation;
 using Quorum.Infra;
 using Quorum.Infra.Rights;

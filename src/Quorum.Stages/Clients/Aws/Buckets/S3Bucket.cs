@@ -2,7 +2,7 @@ using Amazon.Runtime;
 using Amazon.S3;
 using Amazon.S3.Model;
 
-namespace Quorum.Clients.Aws;
+namespace Quorum.Clients.Aws.Buckets;
 
 /// <summary>
 /// Empties or closes a bucket. A bucket that is gone needs neither. The calls fail as <see cref="AwsFailures.Classify"/> does.

@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 using Amazon.S3;
 using Amazon.S3.Model;
 
-namespace Quorum.Clients.Aws;
+namespace Quorum.Clients.Aws.Buckets;
 
 /// <summary>Looks at a bucket that no stack owns. It reads no object. The calls fail as <see cref="AwsFailures.Classify"/> does.</summary>
 internal sealed class ForeignBucket(IAmazonS3 s3, string name)
