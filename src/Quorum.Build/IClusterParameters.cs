@@ -64,6 +64,12 @@ public interface IClusterParameters : INukeBuild
         + "Its digest is in images/elasticsearch/base.lock.json")]
     sealed string? BaseImage => TryGetValue(() => BaseImage);
 
+    [Parameter("A file in images/elasticsearch that takes the place of config/elasticsearch.yml, e.g. elasticsearch.staging.yml")]
+    sealed string? ElasticsearchYml => TryGetValue(() => ElasticsearchYml);
+
+    [Parameter("Another profile, whose files in cluster/ apply to this one too; prod, for a restored copy of it")]
+    sealed string? ClusterFilesOf => TryGetValue(() => ClusterFilesOf);
+
     [Parameter("Platform of the image: 'linux/amd64', 'linux/arm64' or, in one index, 'linux/amd64+linux/arm64'")]
     [ReadAs(ParameterKind.Names)]
     sealed string? ImagePlatform => TryGetValue(() => ImagePlatform);
@@ -99,12 +105,12 @@ public interface IClusterParameters : INukeBuild
     [ReadAs(ParameterKind.Names)]
     sealed string? AllowVersions => TryGetValue(() => AllowVersions);
 
-    [Parameter("Options of the infrastructure as key=value pairs joined by ;, e.g. natGateways=one;kmsKey=own "
-        + "(./build.sh Docs infrastructure)")]
+    [Parameter("Options of the infrastructure: an object in a profile, or here key=value, e.g. natGateways=one "
+        + "(./build.sh Docs profile)")]
     [ReadAs(ParameterKind.Pairs)]
     sealed string? InfraOptions => TryGetValue(() => InfraOptions);
 
-    [Parameter("Resources that ProvisionInfra may replace or delete in this run, joined by +, e.g. es-a2-data")]
+    [Parameter("What this run may replace, delete or give up, by the names that a refusal prints, joined by +, e.g. es-a2-data")]
     [ReadAs(ParameterKind.Names)]
     sealed string? Allow => TryGetValue(() => Allow);
 

@@ -63,6 +63,13 @@ public abstract class QuorumBuild
         .Description("Opens Kibana on 127.0.0.1 until Ctrl+C; --connect-as NAME gives you that person's login")
         .Executes(() => Session.RunAsync(Session.Commands.Kibana));
 
+    /// <summary>Changes what the next deployment puts into the keystore.</summary>
+    public Target Keystore => _ => _
+        .Description("Stores a secure setting of Elasticsearch or Kibana in SSM, for the next deployment")
+        .Before<IRollService>(roll => roll.RollService)
+        .After<IProvisionInfra>(stack => stack.ProvisionInfra)
+        .Executes(() => Session.RunAsync(Session.Commands.Keystore));
+
     /// <summary>Starts stopped slots, from any checkout.</summary>
     public Target StartSlots => _ => _
         .Description("Starts stopped slots with what is deployed; applies nothing of this checkout")

@@ -149,7 +149,7 @@ public sealed partial class RollView
 
     public bool IsVersionChange => Record.ChangesVersion(Goal);
 
-    /// <summary>Every touched slot is known to have run the very version it is rolled to. Not knowing is not enough.</summary>
+    /// <summary>Every touched slot has run the version that it is rolled to. It is false when a slot's version is unknown.</summary>
     public bool MayGoBack => Record.TouchedSlots.All(slot =>
         Record.PreviousOf(slot) is not { } previous || (previous.Version.IsKnown && previous.Version == Goal.Slots[slot].Version));
 }

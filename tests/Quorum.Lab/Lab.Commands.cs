@@ -135,7 +135,7 @@ internal sealed partial class Lab
         var plan = new TargetCommands(input).Of(targets);
         if (CommandRunner.Problems(plan).ToList() is [_, ..] problems) throw new InputException(problems);
 
-        foreach (var warning in SettingsOf(input).Consent.InFiles) screen.Write($"Warning: {warning}\n");
+        foreach (var warning in GivenSettings.OfTheProfile(SettingsOf(input))) screen.Write($"Warning: {warning}\n");
 
         var console = Terminal.Create(screen, redirected: true, _ => null);
         var display = new ConsoleDisplay(console, console) { ShowsEverything = true };

@@ -24,6 +24,18 @@ public interface IOperate : ISmokeTestCluster
     [Parameter("Restart: the slots to restart, e.g. es-a1 or es-a1+es-a2; all when not given")]
     sealed string? SlotToRestart => TryGetValue(() => SlotToRestart);
 
+    [Parameter("Keystore: the name of the secure setting, e.g. s3.client.other.secret_key")]
+    sealed string? KeystoreSetting => TryGetValue(() => KeystoreSetting);
+
+    [Parameter("Keystore: the file that holds the value; a relative path begins at the repository's root")]
+    sealed string? KeystoreFile => TryGetValue(() => KeystoreFile);
+
+    [Parameter("Keystore: removes the setting")]
+    sealed bool KeystoreRemove => TryGetValue<bool?>(() => KeystoreRemove) ?? false;
+
+    [Parameter("Keystore: 'elasticsearch' (default) or 'kibana'")]
+    sealed string? KeystoreOf => TryGetValue(() => KeystoreOf);
+
     Target RotateSecrets => _ => _
         .Description("Replaces the passwords, the CA and the certificates, in three rolling restarts")
         .Executes(() => Session.RunAsync(Session.Commands.RotateSecrets));

@@ -81,6 +81,13 @@ internal sealed class TargetCommands(BuildInput input)
 
     public RotateSecretsCommand RotateSecrets => new();
 
+    public KeystoreCommand Keystore => new(
+        input.Root,
+        KeystoreSetting: Text(nameof(IOperate.KeystoreSetting)),
+        KeystoreFile: Text(nameof(IOperate.KeystoreFile)),
+        KeystoreRemove: input.IsOn(nameof(IOperate.KeystoreRemove)),
+        KeystoreOf: Text(nameof(IOperate.KeystoreOf)));
+
     public RefreshInstancesCommand RefreshInstances => new(SlotToRefresh: Text(nameof(IOperate.SlotToRefresh)));
 
     public RenewCertificatesCommand RenewCertificates => new();
@@ -180,6 +187,7 @@ internal sealed class TargetCommands(BuildInput input)
         nameof(IOperate.Connect) => Connect,
         nameof(QuorumBuild.Kibana) => Kibana,
         nameof(IOperate.RotateSecrets) => RotateSecrets,
+        nameof(QuorumBuild.Keystore) => Keystore,
         nameof(IOperate.RefreshInstances) => RefreshInstances,
         nameof(QuorumBuild.RenewCertificates) => RenewCertificates,
         nameof(QuorumBuild.StartSlots) => StartSlots,

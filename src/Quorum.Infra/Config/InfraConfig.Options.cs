@@ -8,6 +8,9 @@ namespace Quorum.Infra;
 // Each key is one declaration here. Only a rule that compares several keys stands in the validator.
 public sealed partial record InfraConfig
 {
+    /// <summary>An Application Load Balancer's own default.</summary>
+    internal const int AlbIdleSeconds = 60;
+
     [Option("2 to 24 lower-case letters, digits and single hyphens")]
     public required string ClusterName { get; init; }
 
@@ -78,14 +81,14 @@ public sealed partial record InfraConfig
     [AllowedValues("zone", "one")]
     public string NatGateways { get; init; } = "zone";
 
-    [Option("[your own network](#your-own-network)")]
+    [Option("[your own network](infrastructure.md#your-own-network)")]
     [Matches($"^vpc-{AwsId}", "the id of a VPC, e.g. vpc-0123456789abcdef0, or nothing")]
     public string VpcId { get; init; } = "";
 
     [Option("its private subnets, in the order of `zoneLetters`", Needs = "vpcId")]
     public IReadOnlyList<string> SubnetIds { get; init; } = [];
 
-    [Option("so that slots [need no NAT](#your-own-network) for most services")]
+    [Option("so that slots [need no NAT](infrastructure.md#your-own-network) for most services")]
     public bool InterfaceEndpoints { get; init; }
 
     [Option("CloudWatch Container Insights")]
@@ -97,7 +100,7 @@ public sealed partial record InfraConfig
     public bool LoadBalancer { get; init; } = true;
 
     [Option(
-        "private blocks of [clients in other VPCs](#clients-in-other-vpcs)",
+        "private blocks of [clients in other VPCs](infrastructure.md#clients-in-other-vpcs)",
         Example = "10.7.0.0/16",
         Needs = "loadBalancer")]
     public IReadOnlyList<string> ClientCidrs { get; init; } = [];
@@ -154,7 +157,7 @@ public sealed partial record InfraConfig
     public string IamPath { get; init; } = "/";
 
     [Option(
-        "[on all that Quorum makes](company-account.md)",
+        "[on all that Quorum makes](tasks/tags.md)",
         Example = """{"Cost Center":"4711","Owner":"team=search"}""",
         IsJson = true,
         Quiet = true)]
@@ -237,7 +240,11 @@ public sealed partial record InfraConfig
     [Option("what [Kibana](kibana.md) needs", Quiet = true)]
     public bool Kibana { get; init; }
 
-    [Option("the name in [Kibana's address](kibana.md#an-address)", Example = "kibana.example.com", Needs = "kibana", Quiet = true)]
+    [Option("GiB of [Kibana's task](tasks/slow-dashboards.md), 2 to 16", Example = "4", Needs = "kibana", Quiet = true)]
+    [Range(KibanaSize.LeastGiB, KibanaSize.MostGiB)]
+    internal int KibanaMemory { get; init; } = KibanaSize.LeastGiB;
+
+    [Option("the name in [Kibana's address](tasks/kibana-address.md)", Example = "kibana.example.com", Needs = "kibana", Quiet = true)]
     [Matches(HostName, "a host name in lower case, without https:// or a path, e.g. kibana.example.com")]
     internal string KibanaHost { get; init; } = "";
 
@@ -250,6 +257,10 @@ public sealed partial record InfraConfig
 
     [Option("private blocks that may reach that balancer", Example = "10.8.0.0/16", Needs = "kibanaCertificate", Quiet = true)]
     internal IReadOnlyList<string> KibanaCidrs { get; init; } = [];
+
+    [Option("seconds that this balancer waits for an answer, 60 to 300", Example = "300", Needs = "kibanaCertificate", Quiet = true)]
+    [Range(AlbIdleSeconds, 300)]
+    internal int KibanaTimeout { get; init; } = AlbIdleSeconds;
 
     [Option(
         "a target group of yours that Kibana joins",

@@ -35,6 +35,11 @@ internal static partial class InfraConfigValidator
             "kibanaCidrs", string.Join(',', blocks),
             "nothing, or with it kibanaCertificate");
 
+        yield return new(
+            config.KibanaTimeout == InfraConfig.AlbIdleSeconds || certificate != "",
+            "kibanaTimeout", $"{config.KibanaTimeout}",
+            "nothing, or with it kibanaCertificate; a balancer of your own has its own time-out");
+
         var group = config.KibanaTargetGroup;
         var groups = config.Arn("elasticloadbalancing", "targetgroup/");
         yield return new(group == "" || config.Kibana, "kibanaTargetGroup", group, needsKibana);

@@ -4,7 +4,7 @@ namespace Quorum.Infra.Config;
 
 /// <summary>
 /// Declares a property of <see cref="InfraConfig"/> as a key. The parser, the validator, the JSON schema, the table in
-/// docs/infrastructure.md and the laws of the tests all read this declaration.
+/// docs/profile.md and the laws of the tests all read this declaration.
 /// </summary>
 /// <param name="meaning">The key's cell in the manual, in Markdown.</param>
 [AttributeUsage(AttributeTargets.Property)]

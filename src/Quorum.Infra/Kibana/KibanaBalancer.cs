@@ -29,6 +29,7 @@ internal sealed class KibanaBalancer : Part
             Subnets = network.PrivateSubnets.Select(subnet => subnet.Id).ToArray(),
             SecurityGroups = firewall.KibanaBalancer!.Id,
             DropInvalidHeaderFields = true,
+            IdleTimeout = config.KibanaTimeout == InfraConfig.AlbIdleSeconds ? null : (Input<int>)config.KibanaTimeout,
             Tags = Tags(BalancerName),
         }, Child);
         Targets = AddTargets(network);

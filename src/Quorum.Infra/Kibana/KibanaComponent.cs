@@ -1,6 +1,7 @@
 using Pulumi;
 using Pulumi.Aws.Ssm;
 using Quorum.Infra.Components;
+using Quorum.Infra.Config;
 using Quorum.Infra.Sessions;
 
 namespace Quorum.Infra.Kibana;
@@ -38,6 +39,7 @@ internal sealed class KibanaComponent : Part
                 ["securityGroupId"] = ids[1],
                 ["subnetIds"] = ids.Skip(2).ToArray(),
             });
+        if (config.KibanaMemory != KibanaSize.LeastGiB) AddOutput("memoryGiB", Output.Create(config.KibanaMemory));
         if (config.KibanaHost != "") AddOutput("host", Output.Create(config.KibanaHost));
         if (config.KibanaTargetGroup != "") AddOutput("teamsTargetGroup", Output.Create(config.KibanaTargetGroup));
         if (config.KibanaCertificate != "")
@@ -58,6 +60,6 @@ internal sealed class KibanaComponent : Part
     public static string RepositoryArn(InfraConfig config) =>
         config.Arn("ecr", $"repository/{config.KibanaRepositoryName}");
 
-    private void AddOutput(string name, Output<string> value) =>
+    private void AddOutput<T>(string name, Output<T> value) =>
         Outputs = Output.Tuple(Outputs, value).Apply(both => new Dictionary<string, object?>(both.Item1) { [name] = both.Item2 });
 }

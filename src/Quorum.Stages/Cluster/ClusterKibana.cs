@@ -186,6 +186,9 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
         if (runs.Image.Split('@')[^1] != digest)
             return "after the roll, start a task with the new image, then stop the former one";
 
+        if (runs.MemoryGiB != context.Settings.Infra.KibanaMemory)
+            return $"start a task with {context.Settings.Infra.KibanaMemory} GiB, then stop the one with {runs.MemoryGiB} GiB";
+
         if (await cluster!.Kibana!.HaveSecretsChangedAsync(runs, cancellation))
             return "after the roll, start a task with the changed secrets, then stop the former one";
 

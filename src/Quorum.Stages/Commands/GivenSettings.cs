@@ -1,4 +1,6 @@
 using Quorum.Foundation;
+using Quorum.Infra;
+using Quorum.Infra.Config;
 using Quorum.Input.Settings;
 using Quorum.Provisioning.Pinning;
 using Quorum.Settings;
@@ -40,8 +42,12 @@ public static class GivenSettings
     {
         if (AmiLock.WhyUnused(settings) is { } pin) yield return pin;
         if (KnownVersionsFile.WhyUnused(settings.Root) is { } list) yield return list;
-        foreach (var consent in settings.Consent.InFiles) yield return consent;
+        foreach (var warning in OfTheProfile(settings)) yield return warning;
     }
+
+    /// <summary>Warns of values that are valid, and hardly what was meant.</summary>
+    internal static IEnumerable<string> OfTheProfile(QuorumSettings settings) =>
+        settings.Consent.InFiles.Concat(TierOverlap(settings.Infra.Slots));
 
     /// <summary>Returns the values that change no slot, because every node group has its own.</summary>
     internal static IEnumerable<InputProblem> WithoutEffect(QuorumSettings settings, BuildInput input) =>
@@ -69,6 +75,18 @@ public static class GivenSettings
         }
     }
 
+    private static IEnumerable<string> TierOverlap(IReadOnlyList<SlotSpec> slots)
+    {
+        var inAll = slots.Where(slot => NodeRole.IsInTier(slot.Roles, NodeRole.Data)).ToList();
+        var colder = NodeRole.Tiers.Except([NodeRole.Content, NodeRole.Hot]);
+        var added = colder.Where(tier => slots.Except(inAll).Any(slot => slot.Roles.Contains(tier))).ToList();
+        if (inAll is [] || added is []) yield break;
+
+        var groups = Words.List(inAll.Select(slot => slot.Group).Distinct());
+        yield return $"NodeGroups: the slots of {groups} have the role data, which is in every tier, so they also keep the shards of "
+            + $"{Words.List(added)}. Give them {NodeRole.Hot} and {NodeRole.Content} instead: {Advice.Docs("warm-tier")}";
+    }
+
     private static string? TextOf(BuildInput input, string name)
     {
         if (name != InfraOptions.Parameter) return input.Text(name);
@@ -86,6 +104,10 @@ public static class GivenSettings
         var right = $"expected names of known problems: {Words.List(known)}";
         var unknown = settings.AllowVersions.Except(known)
             .Select(name => new InputProblem("AllowVersions", name, right));
+        var lender = settings.ClusterFilesOf;
+        if (!string.IsNullOrEmpty(lender) && !File.Exists(Path.Combine(settings.Root, ParameterFile.For(lender))))
+            unknown = unknown.Append(new(nameof(settings.ClusterFilesOf), lender, "expected a profile that has a file in .nuke"));
+
         return SkippableRules.Problems(settings).Concat(unknown);
     }
 }

@@ -47,6 +47,7 @@ internal static class ProviderCalls
         Listener elbv2 CreateListener certificateArn=Certificates.CertificateArn
         LoadBalancer elbv2 CreateLoadBalancer loadBalancerType=Type internal=-
           dropInvalidHeaderFields=/ModifyLoadBalancerAttributes.Attributes.Value
+          idleTimeout=/ModifyLoadBalancerAttributes.Attributes.Value
           enableCrossZoneLoadBalancing=/ModifyLoadBalancerAttributes.Attributes.Value
           enableDeletionProtection=/ModifyLoadBalancerAttributes.Attributes.Value
           enforceSecurityGroupInboundRulesOnPrivateLinkTraffic=/SetSecurityGroups.EnforceSecurityGroupInboundRulesOnPrivateLinkTraffic

@@ -19,8 +19,8 @@ public sealed class CommandTests
         {
             var arguments = Page.Arguments(
                 command.Text.Replace("[", "", StringComparison.Ordinal).Replace("]", "", StringComparison.Ordinal));
-            // The pages have people make this profile, as a copy of prod.
-            arguments = [.. arguments.Select(word => word == "restored" ? "prod" : word)];
+            // The pages have people make these profiles, much like prod.
+            arguments = [.. arguments.Select(word => word is "restored" or "second" ? "prod" : word)];
             var input = Given.Read([.. arguments.TakeWhile(word => word != "|")], "DEPLOY_ACCOUNT=123456789012");
             Assert.Empty(input.Problems);
             if (Page.Given(arguments, "Profile") is not { } profile) return;

@@ -53,7 +53,7 @@ public sealed partial class GuideTests
                     repository.Calls.Where(call => call.StartsWith("Deploy", StringComparison.Ordinal))
                         .Select(call => call.Split(' ')[2])));
             foreach (var deployed in pushes[^1].Split(' '))
-                Assert.Contains("stateBackend=", await repository.ReadAsync($".nuke/parameters.{deployed}.json"), StringComparison.Ordinal);
+                Assert.Contains("stateBackend", await repository.ReadAsync($".nuke/parameters.{deployed}.json"), StringComparison.Ordinal);
             Assert.Contains("sha256:", await repository.ReadAsync("images/elasticsearch/base.lock.json"), StringComparison.Ordinal);
         }
 
@@ -73,6 +73,7 @@ public sealed partial class GuideTests
     {
         var text = File.ReadAllText(Path.Combine(ProcessRun.Repository, "docs", "getting-to-aws.md"));
         foreach (var (placeholder, value) in OfTheReader) text = text.Replace(placeholder, value, StringComparison.Ordinal);
+        text = Options().Replace(text, options => options.Value.ReplaceLineEndings(" "));
         return Line()
             .Matches(text)
             .Select(match => match.Groups["file"].Success ? match.Groups["file"].Value : match.Groups["code"].Value)
@@ -81,4 +82,7 @@ public sealed partial class GuideTests
 
     [GeneratedRegex(@"(?m)^In `(?<file>\.nuke/[^`]+)`:|^ {4,}(?<code>\S.*?)(\s+# .*)?$|→ (?<code>" + Ruleset + ")")]
     private static partial Regex Line();
+
+    [GeneratedRegex("\"InfraOptions\": {[^}]*}")]
+    private static partial Regex Options();
 }

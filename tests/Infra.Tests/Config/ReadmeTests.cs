@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using Infra.Tests.Policies;
 using Quorum.Infra;
+using Quorum.Settings;
 
 namespace Infra.Tests.Config;
 
@@ -10,12 +11,15 @@ public sealed class ReadmeTests
     private static readonly string Text = Configs.Data("infra-readme.md");
 
     /// <summary>QUORUM_ACCEPT=1 writes the table.</summary>
-    [Fact]
-    public void Configuration_EveryKey_IsDescribedWithItsDefault()
+    [Theory]
+    [InlineData("profile.md", true)]
+    [InlineData("infrastructure.md", false)]
+    public void Configuration_EveryKey_IsDescribedWithItsDefault(string page, bool isOfAProfile)
     {
         const string head = "| Key | Default | Meaning |\n| --- | --- | --- |\n";
-        var file = Path.Combine(SecurityDocumentTests.Docs, "infrastructure.md");
-        var table = head + string.Concat(InfraConfigKeys.All.Select(Row));
+        var file = Path.Combine(SecurityDocumentTests.Docs, page);
+        var keys = InfraConfigKeys.All.Where(key => InfraOptions.Keys.Contains(key.Name) == isOfAProfile);
+        var table = head + string.Concat(keys.Select(Row));
         if (Environment.GetEnvironmentVariable("QUORUM_ACCEPT") == "1")
             File.WriteAllText(file, Regex.Replace(Read(), Regex.Escape(head) + @"(\|.*\n)*", _ => table));
 

@@ -74,7 +74,7 @@ public sealed class SecurityClaimsTests
             var after = others.TryGetValue(key.Name, out var other) ? key.Set(before, other)! : before.WithExample(key);
             var (first, second) = (await before.GraphAsync(), await after.GraphAsync());
             var diff = GraphDiff.Between(first, second);
-            if (key.Name is "kibanaHost" or "kibanaTargetGroup" or "snapshotDays" or "backupDays")
+            if (key.Name is "kibanaHost" or "kibanaMemory" or "kibanaTargetGroup" or "snapshotDays" or "backupDays")
                 Assert.NotEqual($"{first.Outputs}", $"{second.Outputs}");
             else Assert.False(diff.IsEmpty, key.Name);
             var touched = diff.Added.Concat(diff.Removed).Concat(diff.Changed.Select(pair => pair.Key));

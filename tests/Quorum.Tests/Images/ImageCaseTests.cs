@@ -33,7 +33,7 @@ public sealed class ImageCaseTests : IDisposable
 
         Assert.Collection(
             refusal.Split(Environment.NewLine),
-            line => Assert.Matches("^images.*keystore only → .*keystore/s3.client.other.access_key: .*Docs secrets", line),
+            line => Assert.Matches("^images.*keystore only → .*keystore/s3.client.other.access_key: .*Docs keystore", line),
             line => Assert.Matches("^images.*keystore only → .*keystore/s3.client.other.secret_key", line),
             line => Assert.Matches("^warning: .*in clear.* → .*keystore/xpack.*.ldap.staff.secure_bind_password", line));
         Assert.DoesNotMatch("(?i)not-?a-?real", refusal);
@@ -44,7 +44,7 @@ public sealed class ImageCaseTests : IDisposable
     {
         var refusal = Take("keystore-step").Refusal();
 
-        Assert.Matches(@"Dockerfile line \d+: elasticsearch-keystore add leaves its secrets in a layer.*Docs secrets", refusal);
+        Assert.Matches(@"Dockerfile line \d+: elasticsearch-keystore add leaves its secrets in a layer.*Docs keystore", refusal);
         Assert.DoesNotContain("not-a-real", refusal);
     }
 

@@ -172,7 +172,7 @@ public sealed class KibanaFolderTests : IDisposable
     {
         _folder.Take("kibana-own-key");
 
-        Assert.Matches("→ store .* kibana/keystore/xpack.encryptedSavedObjects.encryptionKey.*Docs kibana", Refusal());
+        Assert.Matches("→ store .* kibana/keystore/xpack.encryptedSavedObjects.encryptionKey.*Docs keystore", Refusal());
         Assert.DoesNotContain("0123456789", Refusal());
     }
 

@@ -31,6 +31,7 @@ internal static class Situations
         new("renew-certificates", "RenewCertificates") { SetUp = ExpireAsync, Others = ["StartSlots"] },
         new("smoke", "Smoke"),
         new("test-alarm", "TestAlarm") { SetUp = SubscribeAsync },
+        new("keystore", $"Keystore --keystore-setting s3.client.other.secret_key --keystore-file {Lab.ConfigFile}"),
         new("drill", "Drill --drill-kind node"),
         new("drill-disk", "Drill --drill-kind disk"),
         new("snapshot", "Snapshot --snapshot-checksums"),

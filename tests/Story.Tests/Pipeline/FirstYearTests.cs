@@ -72,7 +72,7 @@ public sealed class FirstYearTests : Story
             File.Copy(file, Path.Combine(moved, Path.GetFileName(file)));
         var restored = await next.RestoreAsync(_page.Take("./build.sh RestoreData --profile prod --restore-from moved/"));
 
-        Assert.Contains("1 with the original's checksum", restored.Summary);
+        Assert.Contains("1 index with the original's checksum", restored.Summary);
         Assert.Contains("shop-books", await CurlAsync(next, Indices));
         await LoginAsync(next, _page.Take(Shop));
         await SendAsync(next, "shop", "GET /shop-books/_doc/1");

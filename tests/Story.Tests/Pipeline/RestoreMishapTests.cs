@@ -93,7 +93,7 @@ public sealed class RestoreMishapTests : Story
 
         var resumed = await Lab.RestoreAsync(command);
 
-        Assert.EndsWith("2 with no original to compare with", resumed.Summary);
+        Assert.EndsWith("2 indices not compared, because the original is not here", resumed.Summary);
         Assert.Equal(["books", "films", "maps"], (await (await Lab.ClientAsync()).AliasesAsync(default))["shelf"].Order());
     }
 

@@ -41,7 +41,7 @@ public sealed class RestoreTests : Story
         var advice = (await RefusedAsync("these exist: books", Lab.RestoreAsync(command))).Commands(command)[0];
         Assert.Equal(_page.Take("./build.sh RestoreData --profile prod --restore-indices books --restore-prefix restored-"), advice);
         var throughSsm = await Lab.RestoreAsync(advice, Lab.By(["--cluster-access", "ssm"]));
-        Assert.EndsWith("12 documents; indices: 1 with the original's checksum", throughSsm.Summary);
+        Assert.EndsWith("12 documents; 1 index with the original's checksum", throughSsm.Summary);
 
         await client.DeleteDocumentAsync("books", "1", default);
         Assert.EndsWith("1 unlike the original", (await Lab.RestoreAsync([.. command, "--restore-prefix", "old-"])).Summary);
@@ -50,7 +50,7 @@ public sealed class RestoreTests : Story
         await client.DeleteIndexAsync("books", default);
         await SnapshotAsync();
         await InterruptedAsync(command, "proof");
-        Assert.EndsWith("1 with no original to compare with", (await Lab.RestoreAsync(command)).Summary);
+        Assert.EndsWith("1 index not compared, because the original is not here", (await Lab.RestoreAsync(command)).Summary);
         Assert.Equal((books, 4), (await Lab.DigestAsync("books"), await Lab.StartedCopiesAsync("books")));
     }
 

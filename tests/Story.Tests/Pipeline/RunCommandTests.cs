@@ -49,7 +49,7 @@ public sealed partial class RunCommandTests : Story
         Assert.InRange(kept.Count(command => !command.Contains("GET /_cat/")), 1, 17);
 
         var restored = await Lab.RestoreAsync(["--restore-indices", "books", "--restore-prefix", "x-"], ssm);
-        Assert.EndsWith("5000 documents; indices: 1 with the original's checksum", restored.Summary);
+        Assert.EndsWith("5000 documents; 1 index with the original's checksum", restored.Summary);
         kept.AddRange(await NewCommandsAsync("restore"));
         Assert.Contains(kept, command => command.Contains("\"count\":5000,\"sha256\""));
         Assert.DoesNotContain(kept, command => command.Contains(Content) || command.Contains("\"_source\""));

@@ -50,7 +50,7 @@ public sealed class TunnelScenarioTests : Story
             var request = RestoreRequest.Read(null, "books", null, "restored-", null);
             return await RestoreDataCommand.For(request).RunOnAsync(context, cluster, progress);
         });
-        Assert.EndsWith("1 with the original's checksum", restored.Summary);
+        Assert.EndsWith("1 index with the original's checksum", restored.Summary);
 
         Assert.Equal(books, await Lab.DigestAsync("books"));
         using var aws = new AwsClients(settings);

@@ -100,11 +100,6 @@ internal static class LossAdvice
         name.StartsWith($"{names.Path}/{KibanaComponent.Name}/", StringComparison.Ordinal);
 
     /// <summary>Kibana gets another token, and a team's own secure setting may be deleted on purpose.</summary>
-    private static bool IsReplacedByARevision(SecretNames names, string name)
-    {
-        if (IsOfKibana(names, name)) return name.Split('/') is [.., "tokens", _];
-
-        string[] ours = [SecureSettings.PasswordParameter(names), SecureSettings.PasswordIdParameter(names)];
-        return name.StartsWith($"{names.Keystore}/", StringComparison.Ordinal) && !ours.Contains(name);
-    }
+    private static bool IsReplacedByARevision(SecretNames names, string name) =>
+        IsOfKibana(names, name) ? name.Split('/') is [.., "tokens", _] : SecureSettings.IsOfTheTeam(names, name);
 }

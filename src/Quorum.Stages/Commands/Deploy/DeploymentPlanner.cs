@@ -31,7 +31,7 @@ internal sealed class DeploymentPlanner(StageContext context)
             Kibana = facts.Kibana,
             Refusal = facts.Refusal,
             Administrator = _checkout.ForAnAdministrator(facts.Stack?.Steps ?? []),
-            Warnings = [.. goesBack, .. facts.Warnings, .. Settings.Consent.InFiles, .. unused],
+            Warnings = [.. goesBack, .. facts.Warnings, .. GivenSettings.OfTheProfile(Settings), .. unused],
             Basis = facts.Basis,
         };
     }

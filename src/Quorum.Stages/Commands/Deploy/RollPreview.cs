@@ -105,6 +105,12 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
         var why = image.Digest == UnknownDigest ? SlotNote.NewImage : SlotNote.NewDefinition;
         if (lives is { AreNodesDue: true } && why == SlotNote.NewDefinition) why = ForTheRenewal;
 
+        if (roll is { NothingToDo: false } && await cluster.Site.ChangedSecureSettingsAsync(cancellation) is { Count: > 0 } secure)
+        {
+            var named = $"for the changed keystore: {Words.List(secure)}";
+            why = why == SlotNote.NewDefinition ? named : $"{why}, and {named}";
+        }
+
         var rolled = roll?.Steps.Where(step => step.TakesDown || step.What == "repair").SelectMany(step => step.Slots) ?? [];
         var withNewRoles = steps.Where(step => step.Kind == ReshapeKind.ChangeRoles).SelectMany(step => step.Slots);
         var staying = StayingSlots(context, cluster.Infra, reshaped: []).Select(slot => slot.Name);

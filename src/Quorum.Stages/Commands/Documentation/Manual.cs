@@ -104,7 +104,8 @@ public sealed class Manual(IEnumerable<ManualPage> pages)
     {
         var containing = Listed
             .Where(page => $"{page.Name} {page.Title}".Contains(name, StringComparison.OrdinalIgnoreCase))
-            .Select(page => page.Name);
+            .Select(page => page.Name)
+            .OrderByDescending(similar => similar.StartsWith(name, StringComparison.Ordinal));
         var closest = TypedText.Closest(name, Listed.Select(page => page.Name));
         return containing.Union(closest);
     }

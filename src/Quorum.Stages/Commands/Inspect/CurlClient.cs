@@ -57,7 +57,7 @@ internal sealed class CurlClient(ProvisionedCluster cluster)
                 if (answer.Status != HttpStatusCode.Unauthorized) return answer;
 
                 // A node without the cluster's state refuses every password. What went wrong at another node says more.
-                failure ??= answer.Error();
+                failure ??= login is { IsOurs: false } ? Refused(login, answer) : answer.Error();
             }
             catch (HttpRequestException error) when (!request.Writes || WasNotSent(error))
             {
@@ -73,6 +73,13 @@ internal sealed class CurlClient(ProvisionedCluster cluster)
 
         throw failure ?? NoAnswer("none is a member of the cluster");
     }
+
+    /// <summary>A rotation of Quorum's own passwords would not help an application or a person.</summary>
+    private static StageException Refused(ClusterLogin login, ElasticsearchAnswer answer) => new(
+        $"Elasticsearch refuses the user {login.User}: it is disabled, or its password is not the one in SSM",
+        $"a user that has left cluster/users.yml is disabled until it is put back and deployed; {Advice.Plan} names other changes\n"
+            + $"to give it a new password: {Advice.Docs("access")}",
+        answer.Error());
 
     private static bool WasNotSent(HttpRequestException error) => error.HttpRequestError
         is HttpRequestError.ConnectionError

@@ -54,13 +54,13 @@ internal sealed class Handout(QuorumSettings settings, InfraOutputs infra, strin
 
     public IEnumerable<string> Lines()
     {
-        foreach (var (file, resource, program) in Samples)
-            yield return $"--- {program} {_folder}/{file}\n{Sample(resource)}";
         foreach (var (fact, value) in Facts) yield return $"{fact,-16}{value}";
 
         var policy = caPem is null ? "" : ", and policy.json for the task's execution role";
         yield return $"{"For ECS",-16}{_folder}/container.json{policy}";
-        yield return $"{"For bash",-16}source {_folder}/env.sh\n";
+        yield return $"{"For bash",-16}source {_folder}/env.sh";
+        foreach (var (file, _, program) in Samples) yield return $"{"A sample",-16}{program} {_folder}/{file}";
+        yield return "";
     }
 
     private IEnumerable<(string Name, string Parameter)> Parameters()

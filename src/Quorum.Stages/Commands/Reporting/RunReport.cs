@@ -43,7 +43,7 @@ public sealed record RunReport
 
     internal RunSubject Subject { get; init; } = new();
 
-    /// <summary>What is no failure, and should be read all the same.</summary>
+    /// <summary>The warnings of all stages. They do not fail the run.</summary>
     internal IReadOnlyList<string> Warnings =>
     [
         .. Stages.SelectMany(stage => stage.Facts).Concat(Subject.Facts)

@@ -10,7 +10,8 @@ namespace Quorum.Commands.Repository;
 /// </summary>
 /// <param name="Repository">Where the reusable workflows are on GitHub, as owner/name.</param>
 /// <param name="Commit">The commit of these workflows.</param>
-/// <param name="Files">The text of each file by its path, with LF line ends. Workflows call the placeholders.</param>
+/// <param name="Files">The text of each file by its path, with LF line ends.
+/// In a workflow, placeholders stand for the repository and the commit, so that a new commit does not look like an edit.</param>
 internal sealed partial record TemplateLock(string Repository, string Commit, Dictionary<string, string> Files)
 {
     public const string InRepository = ".nuke/template.lock.json";

@@ -15,9 +15,6 @@ internal static class ClusterFolder
     /// <summary>The number is limited because each definition has a receipt in the cluster's settings.</summary>
     public const int MaxDefinitions = 500;
 
-    // An oversized file is still read up to this size, to report what else is wrong with it.
-    private const int MaxBytesLookedAt = 4 * TextFile.MaxBytes;
-
     /// <returns>The definitions in the order in which they are applied. There are none without the folder.</returns>
     /// <exception cref="StageException">A file is refused. The message lists each problem with its place.</exception>
     public static IReadOnlyList<Definition> Read(
@@ -73,10 +70,10 @@ internal static class ClusterFolder
         if (text is null) return [];
 
         var file = new SourceFile(text, findings);
-        var root = file.Read();
+        var kind = listed.Kind;
+        var root = kind.IsPlain(listed.Path) ? file.ReadPlain(kind) : file.Read();
         if (root is null) return [];
 
-        var kind = listed.Kind;
         var number = new Version(version.Major, version.Minor, version.Patch);
         if (kind == Kind.Setting) return new SettingReview(file, number).Read(root);
         if (kind == Kind.User)
@@ -98,9 +95,12 @@ internal static class ClusterFolder
         try
         {
             using var reader = new BinaryReader(File.OpenRead(Path.Combine(folder, path)));
-            var bytes = reader.ReadBytes(MaxBytesLookedAt);
-            if (bytes.Length > TextFile.MaxBytes) RefuseIfLegacyTemplate(listed, bytes, findings);
-            return TextFile.Read(path, bytes, findings);
+
+            // An oversized file is still read in part, to report what else is wrong with it.
+            var most = listed.Kind.MaxBytes;
+            var bytes = reader.ReadBytes(4 * most);
+            if (bytes.Length > most) RefuseIfLegacyTemplate(listed, bytes, findings);
+            return TextFile.Read(path, bytes, findings, most);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

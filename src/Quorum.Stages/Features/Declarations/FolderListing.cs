@@ -101,7 +101,7 @@ internal sealed class FolderListing(string folder, ProfileNames profiles, Findin
         var withoutProfile = profile is null ? stem : stem[..^(profile.Length + 1)];
         var parts = withoutProfile.Split('/');
         var kind = Array.Find(Kind.InOrder, each => each.Folder == parts[0] && parts.Length == DepthOf(each));
-        if (kind is not null && isSource) return new(path, kind, parts[^1], profile);
+        if (kind is not null && (isSource || kind.IsPlain(path))) return new(path, kind, parts[^1], profile);
 
         findings.Refuse(path, null, "nothing reads this file", $"{RemedyForUnread(path, parts)}");
         return null;
@@ -111,7 +111,8 @@ internal sealed class FolderListing(string folder, ProfileNames profiles, Findin
 
     private Remedy RemedyForUnread(string path, string[] parts)
     {
-        if (!EndsIn(Extensions, path))
+        var plain = Array.Find(Kind.InOrder, kind => kind.IsPlain(path));
+        if (plain is null && !EndsIn(Extensions, path))
             return "end its name with .json, .jsonc, .yml or .yaml (.md for a note), or move it out of the folder";
 
         var profileFolder = parts.SkipLast(1).FirstOrDefault(profiles.Known.Contains);
@@ -121,6 +122,9 @@ internal sealed class FolderListing(string folder, ProfileNames profiles, Findin
             return $"a profile has no folder; name its file {stem}.{profileFolder}{Path.GetExtension(path)}";
         }
 
+        if (plain is not null)
+            return $"put a {plain.Noun} into {plain.Folder}/, end a note's name with .md, or move it out of the folder";
+
         var folders = Kind.InOrder.Where(kind => !kind.IsOneFile).Select(kind => $"{kind.Folder}/");
         return $"use settings.json, users.yml, {Words.List(folders)}";
     }
@@ -129,13 +133,14 @@ internal sealed class FolderListing(string folder, ProfileNames profiles, Findin
     {
         if (file.Profile is not null || Path.GetExtension(file.Name) is not ['.', .. var suffix]) return;
 
-        var nearest = TypedText.Nearest(suffix, profiles.Known);
-        if (nearest is null) return;
-
+        // A typo is told only beside the plain file, because many a last word is close to a profile's name.
         var baseName = Path.GetFileNameWithoutExtension(file.Name);
-        if (!all.Exists(other => other.Kind == file.Kind && other.Name == baseName)) return;
+        var hasPlainFile = all.Exists(other => other.Kind == file.Kind && other.Name == baseName);
+        var meant = profiles.LongOrShortFor(suffix) ?? (hasPlainFile ? TypedText.Nearest(suffix, profiles.Known) : null);
+        if (meant is null && !ProfileNames.IsUsual(suffix)) return;
 
-        findings.Warn(
-            file.Path, null, $"there is no profile {suffix}, so this is applied to all", $"did you mean {nearest}?");
+        var problem = $"there is no profile {suffix}, so this is applied to all, under the name {file.Name}";
+        Remedy remedy = meant is null ? $"the profiles are {Words.List(profiles.Known)}" : $"did you mean {meant}?";
+        findings.Warn(file.Path, null, problem, remedy);
     }
 }

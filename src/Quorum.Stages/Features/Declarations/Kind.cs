@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Quorum.Input.Text;
 
 namespace Quorum.Features.Declarations;
 
@@ -10,8 +11,8 @@ internal sealed record Kind(string Folder, string Noun, string Api, string? Wrap
     public static readonly Kind
         Setting = new("settings", "setting", "/_cluster/settings"),
         Ilm = new("ilm", "lifecycle policy", "/_ilm/policy", "policy"),
-        Synonyms = new("synonyms", "synonym set", "/_synonyms"),
-        Script = new("scripts", "stored script", "/_scripts"),
+        Synonyms = new("synonyms", "synonym set", "/_synonyms") { PlainExtension = ".txt", MaxBytes = 2 << 20 },
+        Script = new("scripts", "stored script", "/_scripts") { PlainExtension = ".mustache" },
         Pipeline = new("ingest", "ingest pipeline", "/_ingest/pipeline"),
         Component = new("component-templates", "component template", "/_component_template", "component_template"),
         Template = new("index-templates", "index template", "/_index_template", "index_template"),
@@ -29,6 +30,11 @@ internal sealed record Kind(string Folder, string Noun, string Api, string? Wrap
         "transient_metadata", "username",
     ];
 
+    /// <summary>Ends the name of a file that has only the rules or the template, and not the body of a request.</summary>
+    public string? PlainExtension { get; private init; }
+
+    public int MaxBytes { get; private init; } = TextFile.MaxBytes;
+
     public bool IsOneFile => this == Setting || this == User;
 
     /// <summary>
@@ -38,6 +44,8 @@ internal sealed record Kind(string Folder, string Noun, string Api, string? Wrap
     /// synonyms change what they find.
     /// </summary>
     public bool NeedsSuperuser => this != Setting && this != Slm;
+
+    public bool IsPlain(string path) => Path.GetExtension(path).Equals(PlainExtension, StringComparison.OrdinalIgnoreCase);
 
     /// <summary>Returns the definitions in the answer of a GET, each in the form that a PUT accepts.</summary>
     public IEnumerable<Definition> Read(JsonObject answer)

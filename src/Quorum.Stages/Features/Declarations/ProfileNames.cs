@@ -9,10 +9,19 @@ internal sealed record ProfileNames(IReadOnlyList<string> Known, string[] Given)
 {
     public static readonly ProfileNames None = new([], []);
 
+    /// <summary>The usual names of environments. Those in one row mean the same.</summary>
+    private static readonly string[][] Usual =
+    [
+        ["prod", "production", "prd", "live"], ["staging", "stage", "stg", "preprod"], ["dev", "development"], ["qa", "uat"],
+    ];
+
+    public static bool IsUsual(string word) => SameAs(word).Length > 0;
+
     public static ProfileNames Of(QuorumSettings settings)
     {
         var folder = Path.Combine(settings.Root, ".nuke");
-        string[] given = [.. settings.EarlierProfiles, settings.Profile];
+        string[] borrowed = string.IsNullOrEmpty(settings.ClusterFilesOf) ? [] : [settings.ClusterFilesOf];
+        string[] given = [.. borrowed, .. settings.EarlierProfiles, settings.Profile];
         var files = Directory.Exists(folder) ? Directory.GetFiles(folder, "parameters.*.json") : [];
         var withFile = files.Select(file => Path.GetFileNameWithoutExtension(file)["parameters.".Length..]);
         return new([.. given.Union(withFile).Union(["local"])], given);
@@ -24,6 +33,9 @@ internal sealed record ProfileNames(IReadOnlyList<string> Known, string[] Given)
         .Where(profile => name.EndsWith($".{profile}", StringComparison.OrdinalIgnoreCase))
         .MaxBy(profile => profile.Length);
 
+    /// <summary>Returns the profile that has another usual name for the same environment, or null.</summary>
+    public string? LongOrShortFor(string word) => Known.FirstOrDefault(SameAs(word).Contains);
+
     /// <summary>Ranks the files of one definition by their profile. The file with the highest rank is used.</summary>
     /// <returns>A negative rank for a profile that is not part of this run.</returns>
     public int Rank(string? profile)
@@ -32,4 +44,6 @@ internal sealed record ProfileNames(IReadOnlyList<string> Known, string[] Given)
 
         return Given.Contains(profile) ? Array.LastIndexOf(Given, profile) + 1 : -1;
     }
+
+    private static string[] SameAs(string word) => Array.Find(Usual, row => row.Contains(word, StringComparer.OrdinalIgnoreCase)) ?? [];
 }

@@ -8,7 +8,7 @@ using YamlDotNet.Core.Events;
 
 namespace Quorum.Features.Declarations;
 
-/// <summary>Reads a JSON or YAML file, and remembers the line of each value.</summary>
+/// <summary>Reads a file of <c>cluster/</c>, and remembers the line of each value.</summary>
 internal sealed class SourceFile(TextFile file, Findings findings)
 {
     private const string WriteOrDelete = "write what it declares; to remove that from the cluster, delete the file";
@@ -34,6 +34,34 @@ internal sealed class SourceFile(TextFile file, Findings findings)
             Refuse(root, "the file holds no object", "write the body of the request");
 
         return IsRefused ? null : (JsonObject?)root;
+    }
+
+    /// <summary>Refuses a part of a text that may span many lines. The line is that of the part, where the file shows it.</summary>
+    /// <param name="earlier">How often the same part stands in the text before.</param>
+    public void RefusePart(JsonNode text, string part, int earlier, string problem, Remedy remedy)
+    {
+        var lines = file.Lines.Skip(LineOf(text)!.Value - 1)
+            .SelectMany(line => Enumerable.Repeat((int?)line.Number, line.Text.AsSpan().Count(part)));
+        RefuseLine(lines.ElementAtOrDefault(earlier) ?? LineOf(text), problem, remedy);
+    }
+
+    /// <summary>Makes the body of a request from synonym rules in Solr's format, or from a search template.</summary>
+    /// <returns>Null when the file is refused.</returns>
+    public JsonObject? ReadPlain(Kind kind)
+    {
+        if (string.IsNullOrWhiteSpace(file.Text))
+        {
+            RefuseLine(1, JsonText.Empty, WriteOrDelete);
+            return null;
+        }
+
+        if (kind == Kind.Script) return new() { ["script"] = new JsonObject { ["lang"] = "mustache", ["source"] = file.Text } };
+
+        var rules = from line in file.Lines
+                    let rule = line.Text.Trim()
+                    where rule is not ([] or ['#', ..])
+                    select At(line.Number, new JsonObject { ["synonyms"] = rule });
+        return new() { ["synonyms_set"] = new JsonArray([.. rules]) };
     }
 
     /// <summary>A value that was added after the reading has the line of what holds it.</summary>

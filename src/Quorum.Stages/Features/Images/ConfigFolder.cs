@@ -21,6 +21,9 @@ internal sealed class ConfigFolder(ImageLayout layout, SettingsReview review, Pl
     /// <summary>The file of the folder that <see cref="Settings"/> come from.</summary>
     public string SettingsSource { get; private set; } = SettingsFile.Path;
 
+    /// <summary>The file whose content <c>config/elasticsearch.yml</c> has. Messages name it.</summary>
+    public string SettingsPath { get; init; } = SettingsFile.Path;
+
     /// <summary>Returns true for the files that a node needs to start correctly.</summary>
     public static bool IsSettings(string name) => name == SettingsFile.Path || JvmOptions.IsRead(name);
 
@@ -116,6 +119,7 @@ internal sealed class ConfigFolder(ImageLayout layout, SettingsReview review, Pl
         }
         else
         {
+            if (IsInConfig(name) && ProfilesSettings.IsOne(name["config/".Length..])) ProfilesSettings.WarnInConfig(path, findings);
             CheckContent(ImageKind.Elasticsearch, entry, names, findings);
         }
     }
@@ -156,7 +160,8 @@ internal sealed class ConfigFolder(ImageLayout layout, SettingsReview review, Pl
 
     private FileContent Rewrite(ContextEntry entry, Func<TextFile, string> final)
     {
-        var file = TextFile.Read(entry.Path, entry.Content.Head(TextFile.MaxBytes + 1), findings);
+        var source = entry.Path == SettingsFile.Path ? SettingsPath : entry.Path;
+        var file = TextFile.Read(source, entry.Content.Head(TextFile.MaxBytes + 1), findings);
         if (file is null) return entry.Content;
 
         return new(Encoding.UTF8.GetBytes(final(file)));

@@ -63,6 +63,15 @@ internal static partial class CopiedFiles
                 continue;
             }
 
+            if (ProfilesSettings.IsOne(path))
+            {
+                if (ProfilesSettings.IsNamedByAProfile(folder, path)) continue;
+
+                Remedy naming = $"name it in a profile as ElasticsearchYml: {Advice.Docs("settings-per-profile")}";
+                findings.Warn(path, null, "no profile uses it, so it is not in the image", naming);
+                continue;
+            }
+
             var remedy = path.Split('/')[0] == "config"
                 ? $"add to the Dockerfile: {kind.CopyConfig}"
                 : "move it into config/, or add a COPY to the Dockerfile";

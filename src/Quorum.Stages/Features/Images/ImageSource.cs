@@ -43,7 +43,7 @@ public sealed partial record ImageSource(
     public static ImageSource Read(QuorumSettings settings, PlannedNodes nodes)
     {
         var findings = new Findings();
-        var context = BuildContext.Read(settings.ImageFolder);
+        var context = ProfilesSettings.Apply(BuildContext.Read(settings.ImageFolder), settings, findings);
         var text = DockerfileText(context, findings);
         var dockerfile = new Dockerfile(StartCommand.Complete(text, findings));
 
@@ -69,7 +69,7 @@ public sealed partial record ImageSource(
         var known = KnownSettings.For(version.Major, version.Minor);
         var isStock = IsStock(baseImage, dockerfile);
         var review = new SettingsReview(known, nodes, isStock, findings);
-        var config = new ConfigFolder(layout, review, nodes, findings);
+        var config = new ConfigFolder(layout, review, nodes, findings) { SettingsPath = ProfilesSettings.PathOf(settings) };
         context = config.Prepare(context, plugins, dockerfile.Environment);
 
         var inForce = SettingInForce.Of(

@@ -3,13 +3,14 @@ using System.Text.RegularExpressions;
 using Quorum.Features.Images.Config;
 using Quorum.Foundation;
 using Quorum.Images;
+using Quorum.Infra;
 using Quorum.Input.Text;
 
 namespace Quorum.Features.Kibana;
 
 /// <summary>Says what is wrong with the settings of <c>kibana.yml</c>, and with those that ENV steps give.</summary>
 /// <param name="variables">What the Dockerfile's ENV steps set.</param>
-internal sealed partial class KibanaSettings(int major, IReadOnlyList<Setting> variables, Findings findings)
+internal sealed partial class KibanaSettings(int major, InfraConfig infra, IReadOnlyList<Setting> variables, Findings findings)
 {
     private const string Port = "Quorum's tunnel and health check expect plain HTTP on port 5601 of the task's address";
     private const string Root = "Quorum's tunnel and health check expect Kibana's pages at /, not below a path";
@@ -35,16 +36,17 @@ internal sealed partial class KibanaSettings(int major, IReadOnlyList<Setting> v
         Quorums.FirstOrDefault(each => $"{setting}.".StartsWith($"{each.Key}.", StringComparison.Ordinal)).Value;
 
     /// <param name="options">Options of Node.js, or a comment.</param>
-    public static void CheckHeap(string file, int line, string options, Findings findings)
+    public void CheckHeap(string file, int line, string options)
     {
         var heap = HeapOption().Match(options);
         if (!heap.Success) return;
 
         var size = int.Parse(heap.Groups["MiB"].Value, CultureInfo.InvariantCulture);
-        if (size < KibanaTask.MemoryMiB) return;
+        var memory = infra.KibanaMemory << 10;
+        if (size < memory) return;
 
-        var problem = $"a heap of {size} MiB does not fit the {KibanaTask.MemoryMiB} MiB of Kibana's task";
-        findings.Refuse(file, line, problem, "delete the option: Kibana then sizes the heap");
+        var problem = $"a heap of {size} MiB does not fit the {memory} MiB of Kibana's task";
+        findings.Refuse(file, line, problem, "delete the option, so that Kibana sizes the heap; or raise kibanaMemory");
     }
 
     public void Check(TextFile file)
@@ -56,10 +58,11 @@ internal sealed partial class KibanaSettings(int major, IReadOnlyList<Setting> v
 
         var inForce = SettingInForce.Of(file.Path, settings, variables, SettingOf);
         foreach (var setting in inForce) CheckName(setting);
+        foreach (var setting in inForce) CheckTimeout(setting);
         new KibanaLogin(inForce, file, findings).Check();
 
         foreach (var options in variables.Where(variable => variable.Name == "NODE_OPTIONS"))
-            CheckHeap(BuildContext.DockerfileName, options.Line, options.Values[0], findings);
+            CheckHeap(BuildContext.DockerfileName, options.Line, options.Values[0]);
     }
 
     // Elastic's start script reads a setting from a variable with its name in capitals, and underscores for dots.
@@ -108,6 +111,16 @@ internal sealed partial class KibanaSettings(int major, IReadOnlyList<Setting> v
         var problem = $"{setting.Name} was removed in Kibana {removal.Major}, which does not start with it";
         if (major >= removal.Major) findings.Refuse(setting.File, setting.Line, problem, removal.Instead);
         else findings.Warn(setting.File, setting.Line, problem, $"before that upgrade, {removal.Instead}");
+    }
+
+    private void CheckTimeout(SettingInForce setting)
+    {
+        if (setting.Name != "elasticsearch.requestTimeout" || infra.KibanaCertificate == "") return;
+        if (!long.TryParse(setting.Value, CultureInfo.InvariantCulture, out var milliseconds)) return;
+        if (milliseconds <= infra.KibanaTimeout * 1000L) return;
+
+        var problem = $"the load balancer ends a request after {infra.KibanaTimeout} s, before this time is up";
+        findings.Warn(setting.File, setting.Line, problem, $"raise kibanaTimeout: {Advice.Docs("slow-dashboards")}");
     }
 
     [GeneratedRegex("^[^#]*--max[-_]old[-_]space[-_]size[= ](?<MiB>[0-9]{1,9})")]

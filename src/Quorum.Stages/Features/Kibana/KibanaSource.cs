@@ -47,11 +47,13 @@ internal static class KibanaSource
 
         var layout = new ImageLayout(Kind, context, dockerfile);
         layout.CheckLinks(settings.Root, findings);
-        foreach (var entry in context.Entries.Where(entry => entry.Kind == ContextKind.File))
-            CheckFile(entry, layout.ConfigNames[entry.Path], findings);
 
         var major = ElasticsearchVersion.Parse(settings.ElasticsearchVersion).Major;
-        new KibanaSettings(major, ownSteps.Environment, findings).Check(file);
+        var review = new KibanaSettings(major, settings.Infra, ownSteps.Environment, findings);
+        foreach (var entry in context.Entries.Where(entry => entry.Kind == ContextKind.File))
+            CheckFile(entry, layout.ConfigNames[entry.Path], review, findings);
+
+        review.Check(file);
         findings.Require();
         return new(context.WithDockerfile(text), findings.Warnings, []);
     }
@@ -127,7 +129,7 @@ internal static class KibanaSource
     }
 
     /// <param name="names">The names by which Kibana reads the file.</param>
-    private static void CheckFile(ContextEntry entry, IEnumerable<string> names, Findings findings)
+    private static void CheckFile(ContextEntry entry, IEnumerable<string> names, KibanaSettings review, Findings findings)
     {
         if (entry.Path is File or InConfig or Script) return;
 
@@ -141,7 +143,7 @@ internal static class KibanaSource
         if (!names.Contains("config/node.options")) return;
 
         var options = TextFile.Read(entry.Path, entry.Content.Head(TextFile.MaxBytes + 1), findings);
-        foreach (var (line, text) in options?.Lines ?? []) KibanaSettings.CheckHeap(entry.Path, line, text, findings);
+        foreach (var (line, text) in options?.Lines ?? []) review.CheckHeap(entry.Path, line, text);
     }
 
     // The entry point writes quorum.yml.

@@ -6,6 +6,7 @@ using Amazon.ECS;
 using Amazon.ECS.Model;
 using Quorum.Features.Provisioning;
 using Quorum.Infra.Components;
+using Quorum.Infra.Config;
 using Quorum.Infra.Kibana;
 using Quorum.Provisioning;
 using Quorum.Roll;
@@ -19,11 +20,7 @@ namespace Quorum.Features.Kibana;
 /// <param name="Architecture">The architecture as ECS names it: <c>X86_64</c> or <c>ARM64</c>.</param>
 internal sealed record KibanaTask(string Image, string Version, string Architecture)
 {
-    /// <summary>The task gets one vCPU.</summary>
-    private const string Cpu = "1024";
-
-    /// <summary>Kibana 9 does not start with less memory.</summary>
-    public const int MemoryMiB = 2048;
+    private const int MiBPerGiB = 1024, UnitsPerCpu = 1024;
 
     private const string SecretVersionsVariable = "QUORUM_SECRET_VERSIONS";
 
@@ -48,6 +45,9 @@ internal sealed record KibanaTask(string Image, string Version, string Architect
     /// <inheritdoc cref="KibanaKeystore.Fingerprint"/>
     public string SecretVersions { get; init; } = "";
 
+    /// <summary>What a registered revision has. A new one gets what the stack says.</summary>
+    public int MemoryGiB { get; private init; }
+
     public string? Url { get; private init; }
 
     /// <summary>The groups that Quorum has joined with this revision. Any other group of the service is somebody else's.</summary>
@@ -65,6 +65,7 @@ internal sealed record KibanaTask(string Image, string Version, string Architect
         var secretVersions = container.Environment?.Find(variable => variable.Name == SecretVersionsVariable);
         return new(container.Image, version, revision.RuntimePlatform.CpuArchitecture.Value)
         {
+            MemoryGiB = int.Parse(revision.Memory, CultureInfo.InvariantCulture) / MiBPerGiB,
             SecretVersions = secretVersions?.Value ?? "",
             Url = container.Environment?.Find(variable => variable.Name == UrlVariable)?.Value,
             TargetGroups = container.DockerLabels.GetValueOrDefault(TargetGroupsLabel)?.Split(' ') ?? [],
@@ -81,6 +82,7 @@ internal sealed record KibanaTask(string Image, string Version, string Architect
         if (place.Url is not null) container.Environment.Add(new() { Name = UrlVariable, Value = place.Url });
         if (place.TargetGroups is not []) container.DockerLabels[TargetGroupsLabel] = string.Join(' ', place.TargetGroups);
 
+        var memory = place.MemoryGiB ?? KibanaSize.LeastGiB;
         return new()
         {
             Family = KibanaComponent.Family(infra.ClusterName),
@@ -88,8 +90,8 @@ internal sealed record KibanaTask(string Image, string Version, string Architect
             NetworkMode = NetworkMode.Awsvpc,
             RequiresCompatibilities = [Compatibility.FARGATE.Value],
             RuntimePlatform = new() { CpuArchitecture = Architecture, OperatingSystemFamily = OSFamily.LINUX },
-            Cpu = Cpu,
-            Memory = MemoryMiB.ToString(CultureInfo.InvariantCulture),
+            Cpu = $"{KibanaSize.CpusFor(memory) * UnitsPerCpu}",
+            Memory = $"{memory * MiBPerGiB}",
             ContainerDefinitions = [container],
             Tags = [new() { Key = "quorum:cluster", Value = infra.ClusterName }],
         };

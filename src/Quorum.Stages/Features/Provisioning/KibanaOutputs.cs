@@ -19,6 +19,10 @@ internal sealed record KibanaOutputs(string ExecutionRoleArn, string SecurityGro
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? TeamsTargetGroup { get; init; }
 
+    /// <summary>Null for the smallest task.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? MemoryGiB { get; init; }
+
     internal string? Url => Host is null ? null : $"https://{Host}";
 
     internal string[] TargetGroups => [.. new[] { TargetGroup, TeamsTargetGroup }.OfType<string>().Distinct()];

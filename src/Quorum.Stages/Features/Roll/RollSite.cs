@@ -61,8 +61,7 @@ internal sealed class RollSite(
         if (tls is not null && renewal is not null) tls = tls with { Renewal = renewal };
         _tls = tls is not null;
         var parsed = ElasticsearchVersion.Parse(version);
-        var names = new SecretNames(infra.ParameterPath, infra.ClusterName);
-        var keystore = await SecureSettings.ReadAsync(new SecretStore(aws.Ssm, Redaction.Shared), names, parsed, cancellation);
+        var keystore = await KeystoreAsync(parsed, cancellation);
         var spec = new TaskDefinitionSpec(
             settings with { ElasticsearchVersion = version }, infra, image, new TaskSecrets(infra, tls) { Keystore = keystore });
         var current = await CurrentAsync(cancellation);
@@ -84,6 +83,23 @@ internal sealed class RollSite(
         }
         return new Goal(infra.ClusterName, slots);
     });
+
+    /// <summary>Names the secure settings that some slot's revision lacks, or has in another version.</summary>
+    public async Task<SortedSet<string>> ChangedSecureSettingsAsync(CancellationToken cancellation)
+    {
+        var keystore = await KeystoreAsync(ElasticsearchVersion.Parse(settings.ElasticsearchVersion), cancellation);
+        var changed = new SortedSet<string>(StringComparer.Ordinal);
+        foreach (var revision in (await CurrentAsync(cancellation)).Values)
+        {
+            var variables = TaskDefinitionSpec.ContainerOf(await _cluster.DefinitionAsync(revision, cancellation))?.Environment;
+            changed.UnionWith(keystore.ChangedSince(variables?.Find(variable => variable.Name == SecureSettings.Variable)?.Value));
+        }
+
+        return changed;
+    }
+
+    private Task<SecureSettings> KeystoreAsync(ElasticsearchVersion version, CancellationToken cancellation) =>
+        SecureSettings.ReadAsync(new(aws.Ssm, Redaction.Shared), new(infra.ParameterPath, infra.ClusterName), version, cancellation);
 
     /// <summary>A goal that changes nothing, for observing the cluster.</summary>
     public Goal Present { get; } = new(

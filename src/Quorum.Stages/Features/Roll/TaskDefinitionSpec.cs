@@ -240,7 +240,7 @@ public sealed class TaskDefinitionSpec(QuorumSettings settings, InfraOutputs inf
         // The parameter with the trusted CAs keeps its name. This value changes with its content, which gives the slot a new revision and
         // so a restart.
         if (secrets.Tls is { } tls) environment["QUORUM_TLS_TRUST"] = tls.TrustLabel;
-        if (secrets.Keystore.Fingerprint is { Length: > 0 } keystore) environment["QUORUM_SECURE_SETTINGS"] = keystore;
+        if (secrets.Keystore.Fingerprint is { Length: > 0 } keystore) environment[SecureSettings.Variable] = keystore;
         // Only the embedded AWS may run without certificates. The entry point refuses it on any network but loopback.
         if (!secrets.HasTls && settings.Cloud == CloudKind.Local) environment["xpack.security.enabled"] = "false";
         if (HeapMiB(slot) is { } heap) environment["ES_JAVA_OPTS"] = $"-Xms{heap}m -Xmx{heap}m";

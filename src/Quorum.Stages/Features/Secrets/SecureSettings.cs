@@ -9,6 +9,9 @@ namespace Quorum.Secrets;
 /// <param name="Versions">By setting.</param>
 public sealed record SecureSettings(IReadOnlyDictionary<string, long> Versions)
 {
+    /// <summary>The container's variable that holds the <see cref="Fingerprint"/>.</summary>
+    internal const string Variable = "QUORUM_SECURE_SETTINGS";
+
     private const string Encryption = "cluster.state.encryption.";
     private const string PasswordId = "quorum";
 
@@ -20,6 +23,23 @@ public sealed record SecureSettings(IReadOnlyDictionary<string, long> Versions)
     /// <summary>Changes with each value, which gives the slots a new revision and so a restart.</summary>
     public string Fingerprint =>
         string.Join(',', Versions.OrderBy(each => each.Key, StringComparer.Ordinal).Select(each => $"{each.Key}={each.Value}"));
+
+    internal static bool IsOfTheTeam(SecretNames names, string parameter) =>
+        parameter.StartsWith($"{names.Keystore}/", StringComparison.Ordinal)
+        && parameter != PasswordParameter(names) && parameter != PasswordIdParameter(names);
+
+    internal static bool IsQuorums(string setting) =>
+        setting == "bootstrap.password" || setting.StartsWith(Encryption, StringComparison.Ordinal);
+
+    /// <summary>Names the team's settings that were added, changed or removed since a task definition got that fingerprint.</summary>
+    internal IEnumerable<string> ChangedSince(string? fingerprint)
+    {
+        var differing = Entries(Fingerprint).ToHashSet();
+        differing.SymmetricExceptWith(Entries(fingerprint ?? ""));
+        return differing.Select(entry => entry.Split('=')[0]).Where(setting => !IsQuorums(setting));
+
+        static string[] Entries(string text) => text.Split(',', StringSplitOptions.RemoveEmptyEntries);
+    }
 
     internal static string PasswordParameter(SecretNames names) =>
         $"{names.Keystore}/{Encryption}password.{PasswordId}";

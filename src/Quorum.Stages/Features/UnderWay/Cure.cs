@@ -1,6 +1,9 @@
 namespace Quorum.Features.UnderWay;
 
-/// <summary>The problems of a cluster that end when a work is finished. For those, Status advises the work.</summary>
+/// <summary>
+/// The problems that finishing an interrupted command would end. When the cluster has one, <c>Status</c> advises that command
+/// in the place of a runbook.
+/// </summary>
 internal enum Cure
 {
     Nothing,

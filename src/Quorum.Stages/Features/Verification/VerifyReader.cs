@@ -14,6 +14,7 @@ using Quorum.Infra.Alarms;
 using Quorum.Provisioning;
 using Quorum.Roll;
 using Quorum.Rollout;
+using Quorum.Secrets;
 using Quorum.Settings;
 using Quorum.Smoke;
 using Quorum.Verification;
@@ -91,13 +92,21 @@ internal sealed class VerifyReader(AwsClients aws, QuorumSettings settings, Infr
 
     /// <summary>Reads what a slot's task needs from AWS, with a few calls.</summary>
     /// <param name="image">By digest.</param>
-    public async Task<VerifyFacts> ReadForARollAsync(string image, CancellationToken cancellation) =>
-        await AsTheRoleAsync(image, await TryAsync(() => RevisionsAsync(cancellation)), write: true, cancellation) with
+    public async Task<VerifyFacts> ReadForARollAsync(string image, CancellationToken cancellation)
+    {
+        var facts = await AsTheRoleAsync(image, await TryAsync(() => RevisionsAsync(cancellation)), write: true, cancellation);
+
+        // A team's secure setting that was deleted is in no revision that the roll makes.
+        var names = new SecretNames(infra.ParameterPath, infra.ClusterName);
+        var needed = facts.Secrets.Value?.Where(secret => secret.Readable || !SecureSettings.IsOfTheTeam(names, secret.Parameter));
+        return facts with
         {
+            Secrets = needed is null ? facts.Secrets : Reading.List([.. needed]),
             Bastion = settings.Access == "ssm"
                 ? await TryAsync(() => BastionAsync(cancellation))
                 : new Skipped("ClusterAccess = direct does without it"),
         };
+    }
 
     private async Task<VerifyFacts> AsTheRoleAsync(
         string? image, Reading<Dictionary<string, TaskDefinition>> revisions, bool write, CancellationToken cancellation)

@@ -55,7 +55,7 @@ public static partial class InfraOptions
                 Refuse(pair, "expected key=value, e.g. natGateways=one");
             else if (!seen.Add(key)) Refuse(pair, $"give {key} only once");
             else if (Setting.OfKey(key) is { } setting) Refuse(key, $"is given by the parameter {setting.Parameter}");
-            else if (Find(key) is not { } option) Refuse(key, $"expected one of {Words.List(Keys)}");
+            else if (Find(key) is not { } option) Refuse(key, Unknown(key));
             else if (option.Set(settings, value) is { } changed) settings = changed;
             else Refuse(pair, $"expected {option.Right}");
         }
@@ -64,6 +64,9 @@ public static partial class InfraOptions
 
         void Refuse(string value, string right) => problems.Add(new(Parameter, value, right));
     }
+
+    /// <summary>Returns the key that somebody may have meant, or null.</summary>
+    internal static string? NearestKey(string name) => TypedText.Nearest(name, Keys);
 
     /// <returns>Null for an unknown key.</returns>
     internal static ValueForm? FormOf(string key) => Find(key)?.Form;
@@ -97,6 +100,9 @@ public static partial class InfraOptions
     }
 
     internal static bool TakesJson(string key) => InfraConfigKeys.Find(key) is { Option.IsJson: true };
+
+    private static string Unknown(string key) =>
+        NearestKey(key) is { } near ? $"is no option; did you mean {near}?" : $"expected one of {Words.List(Keys)}";
 
     private static List<string> PairsOfPart(string part)
     {

@@ -36,21 +36,50 @@ public sealed record ParameterFile(string Name, string Text)
             if (key == "$schema") return;
             if (build.FindParameter(key) is not { } parameter || (parameter.Name != key && !parameter.OfEngine))
             {
-                var hint = build.NearestParameter(key) is { } near ? $"did you mean {near}?" : $"{Advice.Help} lists them";
-                problems.Add(new("Key", key, $"no parameter of this build; {hint}") { Place = place });
+                problems.Add(new("Key", key, $"no parameter of this build; {Hint(build, key)}") { Place = place });
             }
             else if (values.Find(each => each.Parameter == parameter) is { } earlier)
                 problems.Add(new("Key", key, $"line {earlier.Place.Line} has it too; keep one of them") { Place = place });
             else if (WordsOf(parameter, value) is var words && words.Contains(null))
-                problems.Add(parameter.Problem(value.GetRawText().ReplaceLineEndings(" "), Expected(parameter), place));
+                problems.AddRange(Unreadable(parameter, value, place));
             else
                 values.Add(new(parameter, words!, place));
         }
     }
 
-    private static string Expected(BuildParameter parameter) => parameter.Kind == ParameterKind.Pairs
-        ? """expected one plain value or list for each key, e.g. { "natGateways": "one" }"""
-        : "text, a number, true or false";
+    private static string Hint(BuildShape build, string key)
+    {
+        var option = InfraOptions.NearestKey(key);
+        var parameter = build.NearestParameter(key);
+        var isOption = option is not null && (parameter is null || option.Equals(key, StringComparison.OrdinalIgnoreCase));
+        if (isOption) return $$"""write it as "{{InfraOptions.Parameter}}": { "{{option}}": … }""";
+
+        return parameter is null ? $"{Advice.Help} lists them" : $"did you mean {parameter}?";
+    }
+
+    /// <summary>Of an object of options, only the wrong members are named.</summary>
+    private static IEnumerable<InputProblem> Unreadable(BuildParameter parameter, JsonElement value, InputPlace place)
+    {
+        if (parameter.Kind != ParameterKind.Pairs) return [Problem(value.GetRawText(), "text, a number, true or false")];
+        if (value.ValueKind != JsonValueKind.Object)
+            return [Problem(value.GetRawText(), """expected an object, e.g. { "natGateways": "one" }""")];
+
+        return value.EnumerateObject().Where(pair => Pair(pair) is null).SelectMany(OfOption);
+
+        IEnumerable<InputProblem> OfOption(JsonProperty option)
+        {
+            if (InfraOptions.FormOf(option.Name) is null && InfraOptions.NearestKey(option.Name) is { } near)
+                return [Problem(option.Name, $"is no option; did you mean {near}?")];
+            if (!InfraOptions.TakesJson(option.Name) || option.Value.ValueKind != JsonValueKind.Object)
+                return [Problem($"{option}", "expected one plain value or a list of them, without a semicolon")];
+
+            return from member in option.Value.EnumerateObject()
+                   where Word(member.Value) is null
+                   select Problem($"{option.Name}: {member}", $"expected a text for {member.Name}; to have none, delete it");
+        }
+
+        InputProblem Problem(string given, string right) => parameter.Problem(given.ReplaceLineEndings(" "), right, place);
+    }
 
     /// <returns>Null in the place of whatever is nested too deeply.</returns>
     private static string?[] WordsOf(BuildParameter parameter, JsonElement value) => value.ValueKind switch

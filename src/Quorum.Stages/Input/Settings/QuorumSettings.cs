@@ -44,6 +44,14 @@ public sealed record QuorumSettings
     [Setting(Carry.Address)]
     public string? NewRegion { get; init; }
 
+    /// <summary>A file in the image's folder that takes the place of <c>config/elasticsearch.yml</c>.</summary>
+    [Setting(Carry.Shape)]
+    public string? ElasticsearchYml { get; init; }
+
+    /// <summary>Another profile, whose files in <c>cluster/</c> apply to this one too.</summary>
+    [Setting(Carry.Shape)]
+    public string? ClusterFilesOf { get; init; }
+
     /// <summary>12 digits. Deploying into any other account is refused.</summary>
     [Setting(Carry.Address, "DeployAccount")]
     public required string AccountId { get => Infra.AccountId; init => Infra = Infra with { AccountId = value }; }

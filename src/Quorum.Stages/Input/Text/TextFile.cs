@@ -11,11 +11,11 @@ internal sealed record TextFile(string Path, string Text)
     public IEnumerable<(int Number, string Text)> Lines => Text.Split('\n').Select((line, index) => (index + 1, line));
 
     /// <returns>Null when the file is refused.</returns>
-    public static TextFile? Read(string path, byte[] bytes, Findings findings)
+    public static TextFile? Read(string path, byte[] bytes, Findings findings, int maxBytes = MaxBytes)
     {
-        if (bytes.Length > MaxBytes)
+        if (bytes.Length > maxBytes)
         {
-            var tooLarge = $"the file is larger than {MaxBytes >> 10} KiB";
+            var tooLarge = $"the file is larger than {maxBytes >> 10} KiB";
             findings.Refuse(path, null, tooLarge, "check that it is the file you meant");
             return null;
         }

@@ -1,6 +1,7 @@
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Quorum.Features.Declarations.Known;
 
 namespace Quorum.Features.Declarations.Checks;
 
@@ -23,5 +24,15 @@ internal sealed class ScriptReview(SourceFile file, FieldCheck fields)
             file.Warn(script, "Elasticsearch does not store params", "send them with each request");
         if ($"{script["lang"]}" is not ("painless" or "mustache" or "expression"))
             file.Warn(script["lang"]!, "only a plugin can bring this language", "write painless, or mustache for a search template");
+        if ($"{script["lang"]}" == "mustache") CheckTemplate(script["source"]!);
+    }
+
+    private void CheckTemplate(JsonNode source)
+    {
+        var template = $"{source}";
+        if (MustacheSyntax.Check(template) is not { } fault) return;
+
+        var earlier = template.AsSpan(0, fault.At).Count(fault.Tag);
+        file.RefusePart(source, fault.Tag, earlier, $"{fault.Problem}, so each search with this template would fail", $"{fault.Remedy}");
     }
 }

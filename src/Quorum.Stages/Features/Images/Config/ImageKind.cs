@@ -5,11 +5,10 @@ namespace Quorum.Features.Images.Config;
 /// <summary>What differs between the two folders of <c>images/</c> for the code that reads both.</summary>
 /// <param name="Name">The name of the folder, of the program's home and of its settings file.</param>
 /// <param name="Keystore">The folder of the team's secrets in SSM, below the cluster's path.</param>
-/// <param name="Page">The page of the manual that says how to store a secret.</param>
-internal sealed record ImageKind(string Name, string Keystore, string Page)
+internal sealed record ImageKind(string Name, string Keystore)
 {
-    public static readonly ImageKind Elasticsearch = new("elasticsearch", "keystore", "secrets");
-    public static readonly ImageKind Kibana = new("kibana", "kibana/keystore", "kibana");
+    public static readonly ImageKind Elasticsearch = new("elasticsearch", "keystore");
+    public static readonly ImageKind Kibana = new("kibana", "kibana/keystore");
 
     /// <summary>The program's folder in the image, without the leading slash.</summary>
     public string Home => $"usr/share/{Name}/";
@@ -18,5 +17,5 @@ internal sealed record ImageKind(string Name, string Keystore, string Page)
 
     /// <summary>Returns the remedy that says where a secret belongs.</summary>
     public Remedy StoreSecret(string setting = "SETTING") =>
-        $"store the secret in SSM as {Keystore}/{setting}: {Advice.Docs(Page)}; then delete it here";
+        $"store the secret as {Keystore}/{setting}: {Advice.Docs("keystore")}; then delete it here";
 }

@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using Quorum.Foundation;
 using Quorum.Input.Text;
+using Quorum.Settings;
 
 namespace Quorum.Features.Images.Config;
 
@@ -11,6 +12,16 @@ internal static partial class PluginList
     public const string ElasticsFile = "config/elasticsearch-plugins.yml";
 
     private const string VersionVariable = "${ELASTICSEARCH_VERSION}";
+
+    /// <summary>What Elastic offers by name, from 7.17 on. The installer passes over those that have become modules.</summary>
+    private static readonly string[] Official =
+    [
+        .. """
+            analysis-icu analysis-kuromoji analysis-nori analysis-phonetic analysis-smartcn analysis-stempel analysis-ukrainian
+            discovery-azure-classic discovery-ec2 discovery-gce ingest-attachment mapper-annotated-text mapper-murmur3 mapper-size
+            microsoft-graph-authz repository-azure repository-gcs repository-hdfs repository-s3 store-smb transport-nio
+            """.Split(),
+    ];
 
     /// <returns>
     /// The plugins in the file's order, because a plugin may extend an earlier one. There are none without the file.
@@ -34,6 +45,8 @@ internal static partial class PluginList
             if (problem is not null) findings.Refuse(FileName, line, problem.What, problem.Remedy);
             else if (isZip) plugins.Add(zips.Use(plugin));
             else if (plugin.Length > 0) plugins.Add(plugin);
+
+            if (problem is null && !isZip) CheckName(line, plugin, findings);
         }
 
         return plugins;
@@ -71,6 +84,16 @@ internal static partial class PluginList
     }
 
     private static string WithoutComment(string line) => line.Split('#')[0];
+
+    /// <summary>This is only a warning, because a newer Elasticsearch may offer a new name.</summary>
+    private static void CheckName(int line, string plugin, Findings findings)
+    {
+        if (plugin.Length == 0 || plugin.Contains(':') || Official.Contains(plugin)) return;
+
+        var nearest = TypedText.Nearest(plugin, Official);
+        Remedy remedy = nearest is null ? $"give another maker's plugin by its URL or zip file" : $"did you mean {nearest}?";
+        findings.Warn(FileName, line, $"Elastic has no plugin {plugin}, so the image would not build", remedy);
+    }
 
     private static void CheckVersion(int line, string plugin, string version, Findings findings)
     {

@@ -1,8 +1,10 @@
+using System.Globalization;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using Quorum.Clients.Pricing;
 using Quorum.Features.Provisioning.Plan;
 using Quorum.Infra.Components;
+using Quorum.Infra.Config;
 using Quorum.Infra.Kibana;
 
 namespace Quorum.Provisioning.Plan;
@@ -55,9 +57,13 @@ public static partial class BilledItems
     private static BilledItem KibanaTasks(ResourceGraph graph)
     {
         var count = graph.OfType("quorum:index:Kibana").Count();
-        return graph.HasOnlyArmSlots && !graph.HasSpareX86Image
-            ? new("Kibana on ARM", count, [Product.FargateArmCpu, Product.FargateArmGB, Product.FargateArmGB])
-            : new("Kibana", count, [Product.FargateCpu, Product.FargateGB, Product.FargateGB]);
+        var given = graph.Config.GetValueOrDefault("kibanaMemory");
+        var memory = given is null ? KibanaSize.LeastGiB : int.Parse(given, CultureInfo.InvariantCulture);
+        var (name, cpu, gb) = graph.HasOnlyArmSlots && !graph.HasSpareX86Image
+            ? ("Kibana on ARM", Product.FargateArmCpu, Product.FargateArmGB)
+            : ("Kibana", Product.FargateCpu, Product.FargateGB);
+        var size = given is null ? "" : $" with {memory} GiB";
+        return new(name + size, count, [.. Enumerable.Repeat(cpu, KibanaSize.CpusFor(memory)), .. Enumerable.Repeat(gb, memory)]);
     }
 
     internal static bool HasContainerInsights(ResourceGraph graph) => graph.OfType("aws:ecs/cluster:Cluster")

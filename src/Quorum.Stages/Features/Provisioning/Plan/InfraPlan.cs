@@ -5,6 +5,7 @@ using Quorum.Features.Provisioning;
 using Quorum.Features.Provisioning.Plan;
 using Quorum.Foundation;
 using Quorum.Infra;
+using Quorum.Infra.Config;
 using Quorum.Provisioning.Pinning;
 using Quorum.Provisioning.Policies;
 using Quorum.Settings;
@@ -18,7 +19,7 @@ public sealed record InfraPlan(ResourceGraph Graph, string Json, GraphDiff Diff,
     internal const string NoChange = "No resource changes.\n";
 
     /// <summary>What changes or goes is always listed in full, and so is what holds data or runs a node.</summary>
-    private const int MostAdditionsListed = 20;
+    private const int MostAdditionsListed = 20, MostRetaggedListed = 5;
 
     /// <param name="since">
     /// An earlier graph to compare with. Null: the one last applied to the embedded AWS; on an account the engine's preview counts.
@@ -95,10 +96,27 @@ public sealed record InfraPlan(ResourceGraph Graph, string Json, GraphDiff Diff,
         if (added.Count > shown) text.Append($"  + … and {added.Count - shown} more: {Kinds(added.Skip(shown))}\n");
 
         var inputs = Diff.Changed.ToDictionary(change => change.Key.Urn, change => Words.List(change.Value));
-        foreach (var resource in InOrder(Diff.Changed.Select(change => change.Key)))
-            text.Append($"  ~ {Name(resource)}: {inputs[resource.Urn]}\n");
+        var changed = InOrder(Diff.Changed.Select(change => change.Key));
+
+        // One tag changes nearly every resource.
+        var retagged = Diff.Changed.Where(change => change.Value.All(IsTags)).Select(change => change.Key).ToHashSet();
+        if (retagged.Count <= MostRetaggedListed) retagged.Clear();
+        foreach (var resource in changed.Except(retagged)) text.Append($"  ~ {Name(resource)}: {inputs[resource.Urn]}\n");
+        if (retagged.Count > 0) text.Append($"  ~ only the tags of {retagged.Count} resources{TagChange()}\n");
         foreach (var resource in InOrder(Diff.Removed)) text.Append($"  - {Name(resource)}\n");
         return text.ToString();
+    }
+
+    private static bool IsTags(string input) => input is "tags" or "tagSpecifications";
+
+    private string TagChange()
+    {
+        var (before, after) = (TagsOf(Before), TagsOf(Graph));
+        var changes = after.Except(before).Select(tag => $"+ {tag}").Concat(before.Except(after).Select(tag => $"- {tag}"));
+        return changes.Any() ? $": {Words.List(changes)}" : "";
+
+        static List<string> TagsOf(ResourceGraph? graph) =>
+            [.. (JsonOption.ReadMap(graph?.Config.GetValueOrDefault("tags") ?? "") ?? []).Select(tag => $"{tag.Key}={tag.Value}")];
     }
 
     /// <summary>A list that must be cut only counts the alarms, of which each slot has ten.</summary>

@@ -56,8 +56,8 @@ public sealed record RestoreProof(string Index, IndexDigest Digest, string? Agai
     public static string Summary(IReadOnlyList<RestoreProof> proofs)
     {
         var documents = proofs.Sum(proof => proof.Digest.Count);
-        var verdicts = proofs.CountBy(VerdictOf).Select(verdict => $"{verdict.Value} {verdict.Key}");
-        return $"{documents} documents; indices: {Words.List(verdicts)}";
+        var verdicts = proofs.CountBy(VerdictOf).Select(verdict => $"{Words.Count(verdict.Value, "index", "indices")} {verdict.Key}");
+        return $"{Words.Count(documents, "document")}; {Words.List(verdicts)}";
     }
 
     public override string ToString()
@@ -65,7 +65,7 @@ public sealed record RestoreProof(string Index, IndexDigest Digest, string? Agai
         var checksum = Digest.Sha256 == "" ? "too many for a checksum" : $"checksum {Digest.ShortSha256}";
         var relation = Same ? "the same as" : "differs from";
         var comparison = Against is null ? "no original to compare with" : $"{relation} {Against}";
-        return $"{Digest.Count} documents, {checksum}; {comparison}";
+        return $"{Words.Count(Digest.Count, "document")}, {checksum}; {comparison}";
     }
 
     /// <summary>Returns the open indices whose primaries all serve.</summary>
@@ -101,7 +101,7 @@ public sealed record RestoreProof(string Index, IndexDigest Digest, string? Agai
 
     private static string VerdictOf(RestoreProof proof) => proof switch
     {
-        { Against: null } => "with no original to compare with",
+        { Against: null } => "not compared, because the original is not here",
         { Same: false } => "unlike the original",
         { Digest.Sha256: "" } => "with the original's count",
         _ => "with the original's checksum",

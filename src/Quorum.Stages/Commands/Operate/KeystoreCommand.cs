@@ -1,0 +1,103 @@
+using System.Text;
+using System.Text.RegularExpressions;
+using Quorum.Features.Images.Config;
+using Quorum.Features.Kibana;
+using Quorum.Foundation;
+using Quorum.Input.Text;
+using Quorum.Secrets;
+
+namespace Quorum.Commands.Operate;
+
+/// <summary>Stores or removes a secure setting. The value comes from a file, so that no history or process list has it.</summary>
+internal sealed partial record KeystoreCommand(
+    string Root, string? KeystoreSetting, string? KeystoreFile, bool KeystoreRemove, string? KeystoreOf) : Command
+{
+    /// <summary>The size of SSM's largest parameter.</summary>
+    private const int MaxBytes = 8 << 10;
+
+    public override Effect Effect => Effect.ChangesCluster;
+
+    public override string Example => "--keystore-setting s3.client.other.secret_key --keystore-file secret.txt";
+
+    /// <summary>The work is one write, so an interrupted run leaves nothing to finish.</summary>
+    public override bool IsRecorded => false;
+
+    private ImageKind Kind => KeystoreOf == ImageKind.Kibana.Name ? ImageKind.Kibana : ImageKind.Elasticsearch;
+
+    private string Entry => $"{KeystoreSetting} of {Kind.Name}";
+
+    public override void Check()
+    {
+        // Somebody may have typed the secret in the place of its file.
+        (string Option, string? Value, string? Right)[] options =
+        [
+            (nameof(KeystoreSetting), KeystoreSetting, WhyNoSetting()),
+            (nameof(KeystoreFile), KeystoreFile is null ? null : "(not shown)", WhyNoValue()),
+            (nameof(KeystoreOf), KeystoreOf, (KeystoreOf ?? Kind.Name) == Kind.Name ? null : "expected elasticsearch or kibana"),
+        ];
+        var problems = from option in options
+                       where option.Right is not null
+                       select new InputProblem(option.Option, option.Value ?? "", option.Right);
+        if (problems.Any()) throw new InputException([.. problems]);
+    }
+
+    public override async Task<StageOutcome> PreviewAsync(CommandRun run)
+    {
+        var secrets = (await run.ClusterAsync()).Secrets;
+        return StageOutcome.Planned(Name, $"would {(KeystoreRemove ? "delete" : "write")} {ParameterIn(secrets.Names)}");
+    }
+
+    public override async Task<StageOutcome> RunAsync(CommandRun run)
+    {
+        var secrets = (await run.ClusterAsync()).Secrets;
+        var parameter = ParameterIn(secrets.Names);
+        var wanted = KeystoreRemove ? null : TextOf(ReadFile());
+
+        // Each write is a new version, for which the next deployment restarts every node.
+        if (await secrets.Store.ReadAsync(parameter, run.Cancellation) == wanted)
+            return StageOutcome.Unchanged(Name, wanted is null ? $"{Entry} is not stored" : $"{Entry} has this value already");
+
+        if (wanted is null) await secrets.Store.DeleteAsync(parameter, run.Cancellation);
+        else await secrets.Store.WriteSecretAsync(parameter, wanted, overwrite: true, run.Cancellation);
+
+        var summary = wanted is null
+            ? $"removed {Entry}; deploy now, because a task that still names it cannot start"
+            : $"stored {Entry}; the next deployment restarts with it";
+        return StageOutcome.Changed(Name, summary, ("Parameter", parameter)).Advising(Advice.Deploy);
+    }
+
+    private string ParameterIn(SecretNames names) => $"{names.Path}/{Kind.Keystore}/{KeystoreSetting}";
+
+    private string? WhyNoSetting()
+    {
+        if (KeystoreSetting is null || !SettingName().IsMatch(KeystoreSetting))
+            return "expected the name of a secure setting, e.g. s3.client.other.secret_key";
+        if (KeystoreRemove && Kind == ImageKind.Kibana) return null;
+        if (Kind == ImageKind.Kibana) return KibanaSettings.WhyQuorums(KeystoreSetting);
+
+        return SecureSettings.IsQuorums(KeystoreSetting) ? "Quorum sets this one itself" : null;
+    }
+
+    private string? WhyNoValue()
+    {
+        if (KeystoreRemove) return KeystoreFile is null ? null : "leave it out with --keystore-remove";
+        if (KeystoreFile is null || !File.Exists(Path.Combine(Root, KeystoreFile)))
+            return "expected the path of a file that holds the value";
+
+        var bytes = ReadFile();
+        var isText = TextFile.WrongEncoding(bytes) is null && !string.IsNullOrWhiteSpace(TextOf(bytes));
+        return isText && bytes.Length <= MaxBytes ? null : $"expected a file with up to {MaxBytes >> 10} KiB of text in UTF-8, not empty";
+    }
+
+    private static string TextOf(byte[] bytes) => Encoding.UTF8.GetString(TextFile.WithoutMark(bytes));
+
+    /// <summary>One byte past the limit is enough to refuse the file.</summary>
+    private byte[] ReadFile()
+    {
+        using var reader = new BinaryReader(File.OpenRead(Path.Combine(Root, KeystoreFile!)));
+        return reader.ReadBytes(MaxBytes + 1);
+    }
+
+    [GeneratedRegex(@"^[A-Za-z0-9_-]+(\.[A-Za-z0-9_-]+)+\z")]
+    private static partial Regex SettingName();
+}

@@ -1,0 +1,47 @@
+namespace Team.Tests;
+
+/// <summary>Each page of <c>docs/tasks</c>, typed into a shell in a repository from <c>New</c>.</summary>
+[Trait(Tier.Name, Tier.Scheduled)]
+[Trait("Weight", "8")]
+[Trait("Fixture", nameof(NewRepositoryPageTests))]
+public sealed class NewRepositoryPageTests(Desk desk) : IClassFixture<Desk>
+{
+    private const string Team = "search";
+
+    public static TheoryData<string> Pages => [.. TaskPage.Names];
+
+    [Theory]
+    [MemberData(nameof(Pages))]
+    public async Task Page_FollowedAsWritten_PrintsWhatItShows(string name)
+    {
+        if (!Directory.Exists(desk.At(Team))) await MakeRepositoryAsync();
+        try
+        {
+            await new TaskPage(desk.At(Team), RunAsync).FollowAsync(name);
+        }
+        finally
+        {
+            foreach (var profile in Directory.GetDirectories(desk.At($"{Team}/.nuke/temp/local")))
+                await desk.RunAsync(Team, $"./build.sh LocalDown --forget --profile {Path.GetFileName(profile)}");
+
+            await desk.RunAsync(Team, "git checkout -q . && git clean -qfd");
+        }
+    }
+
+    private async Task MakeRepositoryAsync()
+    {
+        await desk.CloneAsync();
+        await desk.RunAsync("quorum", $"./build.sh New --new-folder ../{Team}");
+        await desk.RunAsync(Team, """
+            git init -q && git add -A
+            git -c user.name=t -c user.email=t@example.org commit -q --no-gpg-sign -m all
+            """);
+    }
+
+    /// <summary>The embedded AWS takes its port from the profile, so that a second cluster gets another.</summary>
+    private async Task<(bool, string)> RunAsync(string line)
+    {
+        var run = await desk.TryAsync(Team, $"unset LOCAL_PORT; set -f; ./build.sh {line}");
+        return (run.ExitCode == 0, run.All);
+    }
+}
