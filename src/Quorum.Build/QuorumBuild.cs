@@ -66,7 +66,6 @@ public abstract class QuorumBuild
     /// <summary>Changes what the next deployment puts into the keystore.</summary>
     public Target Keystore => _ => _
         .Description("Stores a secure setting of Elasticsearch or Kibana in SSM, for the next deployment")
-        .Before<IRollService>(roll => roll.RollService)
         .After<IProvisionInfra>(stack => stack.ProvisionInfra)
         .Executes(() => Session.RunAsync(Session.Commands.Keystore));
 

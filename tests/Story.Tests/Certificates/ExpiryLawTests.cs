@@ -35,6 +35,10 @@ public sealed class ExpiryLawTests
         RequireAsync("rotation", hasCaKey: false, all => all.Where(each => each.Expiry == Expiry.Afterwards).TakeLast(1));
 
     [Fact]
+    public Task Rotation_ThatKnowsOfNoApplication_StillSaysToRestartThem() =>
+        RequireAsync("rotation-without-logins", hasCaKey: true, all => all.Where(each => each.Expiry == Expiry.Afterwards).Take(1));
+
+    [Fact]
     public Task Rotation_ThatDiedInItsSecondRoll_NamesTheFormerCertificatesWhenTheyHaveExpired() =>
         RequireAsync("rotation-resumed", hasCaKey: false, all => all
             .Where(each => each is { Expiry: Expiry.Afterwards, Point.Write.StopsANode: true }).Skip(1).Take(1));

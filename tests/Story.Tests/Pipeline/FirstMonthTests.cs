@@ -64,7 +64,7 @@ public sealed class FirstMonthTests : Story
     [InlineData("""{"Tags":{"Team":"search"}}""", """write it as "InfraOptions": { "tags": … }""")]
     [InlineData("""{"InfraOptions":{"Tags":"a"}}""", "did you mean tags?")]
     [InlineData("""{"InfraOptions":{"Tags":{"Team":"search"}}}""", "did you mean tags?")]
-    [InlineData("""{"InfraOptions":{"tags":{"Team":"search","Owner":null}}}""", "expected a text for Owner")]
+    [InlineData("""{"InfraOptions":{"tags":{"Team":"search","Owner":null}}}""", "one plain value for Owner")]
     public async Task Tags_InAWrongForm_AreRefusedWithTheRightOne(string profile, string said)
     {
         Lab.Copy.Write(".nuke/parameters.tagged.json", profile);

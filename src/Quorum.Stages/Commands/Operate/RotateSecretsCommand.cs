@@ -119,7 +119,7 @@ internal sealed record RotateSecretsCommand : Command
     /// <summary>A rotation waits only for applications whose logins are in SSM. It cannot know of a key that was made in Kibana.</summary>
     private static StageOutcome WithOtherClients(StageOutcome outcome, CommandRun run) => run.Settings.ClientsRestarted
         ? outcome
-        : outcome.With("Clients", "restart the applications that have a copy of the former ca-certificate, if there are any");
+        : outcome.Advising($"restart the applications that have a copy of the former ca-certificate, if there are any");
 
     /// <returns>The end of the new certificates' life, or null while applications must restart first.</returns>
     private static async Task<(DateTimeOffset? Until, RolledCluster LastRoll)> RotateCertificatesAsync(

@@ -65,7 +65,7 @@ internal sealed record KibanaTask(string Image, string Version, string Architect
         var secretVersions = container.Environment?.Find(variable => variable.Name == SecretVersionsVariable);
         return new(container.Image, version, revision.RuntimePlatform.CpuArchitecture.Value)
         {
-            MemoryGiB = int.Parse(revision.Memory, CultureInfo.InvariantCulture) / MiBPerGiB,
+            MemoryGiB = int.TryParse(revision.Memory, CultureInfo.InvariantCulture, out var memory) ? memory / MiBPerGiB : 0,
             SecretVersions = secretVersions?.Value ?? "",
             Url = container.Environment?.Find(variable => variable.Name == UrlVariable)?.Value,
             TargetGroups = container.DockerLabels.GetValueOrDefault(TargetGroupsLabel)?.Split(' ') ?? [],

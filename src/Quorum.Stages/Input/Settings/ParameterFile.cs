@@ -71,11 +71,11 @@ public sealed record ParameterFile(string Name, string Text)
             if (InfraOptions.FormOf(option.Name) is null && InfraOptions.NearestKey(option.Name) is { } near)
                 return [Problem(option.Name, $"is no option; did you mean {near}?")];
             if (!InfraOptions.TakesJson(option.Name) || option.Value.ValueKind != JsonValueKind.Object)
-                return [Problem($"{option}", "expected one plain value or a list of them, without a semicolon")];
+                return [Problem($"{option}", "expected one plain value or list for each key, without a semicolon")];
 
             return from member in option.Value.EnumerateObject()
                    where Word(member.Value) is null
-                   select Problem($"{option.Name}: {member}", $"expected a text for {member.Name}; to have none, delete it");
+                   select Problem($"{option.Name}: {member}", $"expected one plain value for {member.Name}; to have none, delete it");
         }
 
         InputProblem Problem(string given, string right) => parameter.Problem(given.ReplaceLineEndings(" "), right, place);

@@ -17,5 +17,5 @@ internal sealed record ImageKind(string Name, string Keystore)
 
     /// <summary>Returns the remedy that says where a secret belongs.</summary>
     public Remedy StoreSecret(string setting = "SETTING") =>
-        $"store the secret as {Keystore}/{setting}: {Advice.Docs("keystore")}; then delete it here";
+        $"store the secret in SSM as {Keystore}/{setting}: {Advice.Docs("keystore")}; then delete it here";
 }
