@@ -25,7 +25,7 @@ internal sealed class Weather : IAsyncDisposable
     private readonly Lab _lab;
     private readonly SeededRandom _random;
     private readonly CancellationTokenSource _end = new();
-    private readonly Queue<string> _rolled = [];
+    private readonly Queue<IndexState> _rolled = [];
     private Task _blowing = Task.CompletedTask;
 
     private Weather(Lab lab, ulong seed) => (_lab, _random) = (lab, new(seed));
@@ -126,8 +126,12 @@ internal sealed class Weather : IAsyncDisposable
         const string merging = """{"phase":"warm","action":"forcemerge","name":"segment-count"}""";
         if (Model.PutDefinition(state.Master!, $"/_ilm/move/{index.Uuid}", merging) == UpdateOutcome.Done) Count("merge");
 
-        _rolled.Enqueue(name);
-        if (_rolled.Count > KeptRolled && Model.DeleteIndex(state.Master!, _rolled.Dequeue()) == UpdateOutcome.Done) Count("deletion");
+        _rolled.Enqueue(index);
+        if (_rolled.Count <= KeptRolled) return;
+
+        var oldest = _rolled.Dequeue();
+        Model.PutDefinition(state.Master!, $"/_ilm/move/{oldest.Uuid}", json: null);
+        if (Model.DeleteIndex(state.Master!, oldest.Name) == UpdateOutcome.Done) Count("deletion");
     }
 
     /// <summary>As for another tier, a copy must leave its node and may not return to it.</summary>

@@ -47,7 +47,7 @@ public static class GivenSettings
 
     /// <summary>Warns of values that are valid, and hardly what was meant.</summary>
     internal static IEnumerable<string> OfTheProfile(QuorumSettings settings) =>
-        settings.Consent.InFiles.Concat(TierOverlap(settings.Infra.Slots));
+        settings.Consent.InFiles.Concat(TierOverlap(settings.Infra.Slots)).Concat(SecondLocalFile(settings));
 
     /// <summary>Returns the values that change no slot, because every node group has its own.</summary>
     internal static IEnumerable<InputProblem> WithoutEffect(QuorumSettings settings, BuildInput input) =>
@@ -73,6 +73,15 @@ public static class GivenSettings
                 .Where(problem => input.Problems.All(told => told.Parameter != problem.Parameter));
             return [.. input.Problems, .. more];
         }
+    }
+
+    private static IEnumerable<string> SecondLocalFile(QuorumSettings settings)
+    {
+        var file = ParameterFile.NameOf(settings.Profile);
+        if (file == ParameterFile.For(settings.Profile) || !File.Exists(Path.Combine(settings.Root, file))) yield break;
+
+        yield return $"{file} is read only with --profile {settings.Profile}, so the local cluster has two configurations. "
+            + $"Move its values to {ParameterFile.Common}, or give the file another name and use that profile";
     }
 
     private static IEnumerable<string> TierOverlap(IReadOnlyList<SlotSpec> slots)

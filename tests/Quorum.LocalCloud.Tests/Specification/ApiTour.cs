@@ -257,7 +257,7 @@ internal sealed class ApiTour(RecordedCluster cluster)
         await Call(() => Client.DiagnoseAsync(homeless, default));
         await Call(() => Client.WhyUnassignedAsync(homeless, default));
         await Call(() => Client.SearchForShardAsync("crowded", 0, default));
-        await Call(() => Client.IsReplicaThrottledAsync("crowded", default));
+        await Call(() => Client.IsReplicaThrottledAsync("crowded", 0, default));
         await Call(() => Client.ShardsOfAsync(["crowded"], default));
         await Call(() => Client.RoughCountsAsync(default));
         await Call(() => Client.RecoveriesAsync(default));

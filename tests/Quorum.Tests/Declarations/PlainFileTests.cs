@@ -49,6 +49,7 @@ public sealed class PlainFileTests : IDisposable
     [InlineData("ilm/a.txt", "a, b", "put a synonym set into synonyms/")]
     [InlineData("scripts/a.mustache", "{{#a}}{{/a}}\n\n{{#a}}", "a.mustache line 3: {{#a}} is never closed")]
     [InlineData("scripts/a.mustache", "{{#a}}\n{{/b}}", "line 2: {{/b}} does not close {{#a}}")]
+    [InlineData("scripts/a.mustache", "\n{{words}\n{{#a}}{{/a}}", "line 2: the tag {{words is never closed")]
     [InlineData("scripts/a.mustache", "{{/b}}", "{{/b}} closes no section")]
     [InlineData("scripts/a.mustache", "{{a}}\n{{b", "line 2: a tag is never closed")]
     [InlineData("scripts/a.mustache", "{\"a\":{{{#b}}1{{/b}}}}", "three braces")]

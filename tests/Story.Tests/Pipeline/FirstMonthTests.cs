@@ -15,6 +15,7 @@ public sealed class FirstMonthTests : Story
     [InlineData(Images + "config/" + OfStaging, "http.compression: true", "Elasticsearch does not read this file")]
     [InlineData(Images + OfStaging, "http.compression: true", "no profile uses it")]
     [InlineData(Images + "plugins.txt", "analysis-ico", "would not build → did you mean analysis-icu?")]
+    [InlineData(".nuke/parameters.local.json", "{}", "is read only with --profile local")]
     public async Task File_ThatARepositoryMayHold_PassesWithAWarning(string file, string text, string said)
     {
         Lab.Copy.Write(file, text);
@@ -80,7 +81,8 @@ public sealed class FirstMonthTests : Story
     {
         Lab.Copy.Write("secret.txt", Secret);
         await Lab.MustAsync($"{Keystore} --keystore-file secret.txt --dry-run");
-        Assert.Matches("Keystore +Changed", (await Lab.MustAsync($"{Keystore} --keystore-file secret.txt")).Output);
+        Assert.Contains("store s3.client.other.access_key too", (await Lab.MustAsync($"{Keystore} --keystore-file secret.txt")).Output);
+        Assert.DoesNotContain("pair", (await Lab.MustAsync($"{Keystore.Replace("secret_", "access_")} --keystore-file secret.txt")).Output);
         await Lab.MustAsync("Deploy");
 
         Assert.Matches("Keystore +Unchanged", (await Lab.MustAsync($"{Keystore} --keystore-file secret.txt")).Output);
@@ -89,7 +91,8 @@ public sealed class FirstMonthTests : Story
         Assert.DoesNotContain(Secret, Lab.Printed);
         Assert.DoesNotContain(Lab.FilesWith([Secret]), file => file.Contains("artifacts"));
 
-        await Lab.MustAsync($"{Keystore} --keystore-remove");
+        Assert.Contains("remove s3.client.other.access_key too", (await Lab.MustAsync($"{Keystore} --keystore-remove")).Output);
+        await Lab.MustAsync($"{Keystore.Replace("secret_", "access_")} --keystore-remove");
         Assert.Matches("RollService +Changed", (await Lab.MustAsync("Deploy")).Output);
     }
 

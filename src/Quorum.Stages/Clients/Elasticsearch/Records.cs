@@ -122,6 +122,12 @@ public sealed record ShardCopy(
     /// <summary>The node that it relocates to, or null.</summary>
     internal string? TargetName { get; init; }
 
+    /// <summary>The copy was made by a new index, a restore or a new replica, and has never started.</summary>
+    internal bool IsNew => !Serves && UnassignedReason is "INDEX_CREATED" or "NEW_INDEX_RESTORED" or "REPLICA_ADDED";
+
+    /// <summary>A node has room for it, and it only waits for other recoveries. Only the smoke test asks for that.</summary>
+    internal bool IsQueued { get; init; }
+
     /// <summary>E.g. <c>logs[2]</c>.</summary>
     public string ShardName => $"{Index}[{Shard}]";
 

@@ -71,7 +71,7 @@ internal sealed record PushToEcrCommand : Command
 
         var retention = new ImageRetention(ecr, settings.RepositoryName) { Cluster = settings.ClusterName };
         if (await retention.KeepAsync(image, built.Tag, run.Cancellation))
-            done.Add("protected from the lifecycle policy");
+            done.Add("protected from ECR's lifecycle policy");
 
         var scan = await ScanAsync(run, settings, built, justPushed: existing is null);
 

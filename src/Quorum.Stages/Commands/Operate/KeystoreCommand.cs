@@ -63,8 +63,23 @@ internal sealed partial record KeystoreCommand(
         var summary = wanted is null
             ? $"removed {Entry}; deploy now, because a task that still names it cannot start"
             : $"stored {Entry}; the next deployment restarts with it";
-        return StageOutcome.Changed(Name, summary, ("Parameter", parameter)).Advising(Advice.Deploy);
+        var outcome = StageOutcome.Changed(Name, summary, ("Parameter", parameter));
+        var twin = TwinOf(parameter);
+        var lacksTwin = twin is not null && await secrets.Store.ReadAsync(twin, run.Cancellation) is null;
+        if (twin is null || lacksTwin == KeystoreRemove) return outcome.Advising(Advice.Deploy);
+
+        var next = KeystoreRemove ? "remove" : "store";
+        return outcome.With(StageOutcome.Warning, $"a node does not start with half a pair: {next} {Path.GetFileName(twin)} too");
     }
+
+    /// <summary>Returns the other half of the AWS key of an S3 client, or null.</summary>
+    private static string? TwinOf(string parameter) => Path.GetExtension(parameter) switch
+    {
+        _ when !parameter.Contains("/s3.client.", StringComparison.Ordinal) => null,
+        ".access_key" => Path.ChangeExtension(parameter, "secret_key"),
+        ".secret_key" => Path.ChangeExtension(parameter, "access_key"),
+        _ => null,
+    };
 
     private string ParameterIn(SecretNames names) => $"{names.Path}/{Kind.Keystore}/{KeystoreSetting}";
 

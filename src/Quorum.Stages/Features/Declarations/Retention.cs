@@ -36,7 +36,12 @@ internal static class Retention
     {
         if (!change.Acts || change.Wanted is null) return [];
 
-        return Cuts(change.Id, change.Stored is null ? null : ValuesOf(change.Stored, present), ValuesOf(change.Wanted, future));
+        // A policy that the cluster will have is known. If it deletes nothing, a template that names it keeps as much as before.
+        var after = ValuesOf(change.Wanted, future);
+        var policy = future.GetValueOrDefault(new(Kind.Ilm, after.GetValueOrDefault(PolicyName, "")));
+        if (policy is not null && !Deletes(JsonTree.Flat(policy.Body))) after.Remove(PolicyName);
+
+        return Cuts(change.Id, change.Stored is null ? null : ValuesOf(change.Stored, present), after);
     }
 
     /// <param name="before">The definition's values by their paths, or null when it is new.</param>

@@ -231,7 +231,7 @@ internal sealed class RollSite(
         var goal = new Goal(infra.ClusterName, Present.Slots.Select(slot => slot with { Launch = templates.GetValueOrDefault(slot.Name) }));
         var seen = await Instances.ReadAsync(goal, cancellation);
         var behind = goal.All.Where(slot => seen.BehindOf(slot, goal) is not null);
-        const string old = "on an instance from before the last change of AMI, type or user data";
+        const string old = "on an instance from before the last change of AMI, type, tags or user data";
         var hasOldBastion = await Instances.OldBastionAsync(cancellation) is not null;
         if (behind.IsEmpty) return hasOldBastion ? $"the bastion is {old}; {Advice.RefreshInstances} replaces it" : "";
 

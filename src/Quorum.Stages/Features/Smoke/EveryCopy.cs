@@ -66,7 +66,7 @@ internal static class EveryCopy
                 if (health is { Status: HealthStatus.Green, TimedOut: false }) return true;
 
                 var lacksItsReplica = health is { Status: HealthStatus.Yellow, UnassignedShards: > 0 };
-                if (lacksItsReplica && await client.IsReplicaThrottledAsync(index, cancellation))
+                if (lacksItsReplica && await client.IsReplicaThrottledAsync(index, shard: 0, cancellation))
                     wait.NoteWork((await client.RecoveriesAsync(cancellation)).Sum(each => each.BytesRecovered));
             }
             catch (ElasticsearchException failure)

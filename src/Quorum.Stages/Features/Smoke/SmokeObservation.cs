@@ -9,6 +9,9 @@ namespace Quorum.Smoke;
 /// <summary>Everything that the checks need, read once per attempt.</summary>
 public sealed record SmokeObservation
 {
+    /// <summary>Each costs a request.</summary>
+    private const int MostExplained = 30;
+
     public required DateTimeOffset At { get; init; }
 
     /// <summary>Each node's answer to <c>GET /</c>, by address.</summary>
@@ -127,7 +130,7 @@ public sealed record SmokeObservation
         var coordination = TryAsync(client.CoordinationAsync(cancellation)!);
         var settings = TryAsync(client.SettingsAsync(cancellation)!);
         var shutdowns = TryAsync(client.ShutdownsAsync(cancellation));
-        var shards = TryAsync(client.ShardsAsync(cancellation)!);
+        var shards = TryAsync(ShardsAsync(client, cancellation)!);
         var pending = TryAsync(client.OldestPendingTaskAsync(cancellation)!);
         var report = TryAsync(client.HealthReportAsync(cancellation));
         var repositories = TryAsync(client.RepositoriesAsync(cancellation)!);
@@ -192,6 +195,30 @@ public sealed record SmokeObservation
         {
             return new(null, e.Message) { IsPartial = e.Type == ElasticsearchException.TypePartial };
         }
+    }
+
+    /// <summary>A new replica can wait for as long as other copies move. The listing shows that like one that fits on no node.</summary>
+    private static async Task<IReadOnlyList<ShardCopy>> ShardsAsync(ElasticsearchClient client, CancellationToken cancellation)
+    {
+        var copies = await client.ShardsAsync(cancellation);
+        var waiting = copies.Where(copy => copy is { Primary: false, State: ShardState.Unassigned, IsNew: true });
+        var queued = new HashSet<string>();
+        foreach (var copy in waiting.DistinctBy(copy => copy.ShardName).Take(MostExplained))
+        {
+            try
+            {
+                if (!await client.IsReplicaThrottledAsync(copy.Index, copy.Shard, cancellation)) break;
+
+                queued.Add(copy.ShardName);
+            }
+            catch (ElasticsearchException)
+            {
+                // The index may have been deleted meanwhile. The checks then look again.
+                break;
+            }
+        }
+
+        return queued.Count == 0 ? copies : [.. copies.Select(copy => copy with { IsQueued = queued.Contains(copy.ShardName) })];
     }
 
     private static async Task<HashSet<string>> MountedAsync(

@@ -26,8 +26,8 @@ public sealed partial class ElasticsearchClient
     }
 
     /// <summary>Returns true when the first shard's replica only waits for other recoveries to end.</summary>
-    internal async Task<bool> IsReplicaThrottledAsync(string index, CancellationToken cancellation) =>
-        $"{(await ExplainAsync(index, 0, primary: false, cancellation))["can_allocate"]}" == "throttled";
+    internal async Task<bool> IsReplicaThrottledAsync(string index, int shard, CancellationToken cancellation) =>
+        $"{(await ExplainAsync(index, shard, primary: false, cancellation))["can_allocate"]}" == "throttled";
 
     /// <returns>The name of a node that has readable files of the shard; null when none has.</returns>
     private static string? HolderOfACopy(JsonObject explanation)

@@ -24,7 +24,14 @@ internal static class MustacheSyntax
             var tag = template[at..end];
             if (close == inside) return new(tag, at, "a tag is empty", "write a name into it");
 
+            // No name has a brace, so such a tag has run on into the JSON behind it.
             var name = template[(inside + 1)..close].Trim();
+            if (template[inside] is not ('!' or '=') && name.AsSpan().ContainsAny('{', '}'))
+            {
+                var start = string.Concat(tag.TakeWhile((sign, place) => place <= Open.Length || !"{}\n".Contains(sign)));
+                return new(start, at, $"the tag {start.TrimEnd()} is never closed", $"end it with {Close}");
+            }
+
             switch (template[inside])
             {
                 case '=':

@@ -68,8 +68,7 @@ internal static class DataChecks
 
     /// <summary>A rollover, a shrink or a restore makes shards whose copies take time. Such a shard has lost nothing.</summary>
     private static bool IsBeingMade(IEnumerable<ShardCopy> shard) =>
-        shard.Any(copy => copy.State == ShardState.Initializing)
-        && shard.All(copy => copy.Serves || copy.UnassignedReason is "INDEX_CREATED" or "NEW_INDEX_RESTORED" or "REPLICA_ADDED");
+        shard.Any(copy => copy.State == ShardState.Initializing || copy.IsQueued) && shard.All(copy => copy.Serves || copy.IsNew);
 
     private static Finding TwoZones(IReadOnlyList<ShardCopy> copies, SmokeObservation seen, SmokeExpectation expected)
     {

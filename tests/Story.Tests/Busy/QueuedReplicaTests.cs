@@ -1,0 +1,41 @@
+using Quorum.LocalCloud.Elasticsearch;
+using Quorum.Models.Elasticsearch;
+
+namespace Quorum.Stories.Busy;
+
+/// <summary>Two long moves take all of a node's recoveries, so the replica of a new primary there must wait.</summary>
+public sealed class QueuedReplicaTests : Story
+{
+    private ClusterModel Model => Lab.World.Get<SimulatedNodes>().Model;
+
+    [Theory]
+    [InlineData(1, true)]
+    [InlineData(3, false)]
+    public async Task Smoke_WhileNewReplicasWait_PassesOnlyIfEachHasANode(int replicas, bool passes)
+    {
+        Lab.World.Do(() => Model.CreateIndex(Model.Cluster!.Master!, "large", shards: 9, replicas: 1, bytesPerShard: 1L << 30));
+        await Lab.UntilAsync(Lab.IsWhole);
+        await Lab.MustAsync("Snapshot");
+        Lab.World.Do(MoveTwoFromOneNode);
+
+        await Lab.SendAsync("PUT", "/fresh", $$"""{"settings":{"number_of_shards":3,"number_of_replicas":{{replicas}} } }""");
+        await Lab.Clock.Delay(TimeSpan.FromSeconds(10), Lab.Cancellation);
+        var smoke = await Lab.RunAsync("Smoke --write-probe false");
+
+        Assert.Contains("UNASSIGNED", await Lab.SendAsync("GET", "/_cat/shards/fresh"));
+        Assert.True(smoke.Succeeded == passes, smoke.Output);
+    }
+
+    private void MoveTwoFromOneNode()
+    {
+        var state = Model.Cluster!;
+        foreach (var node in state.Nodes) node.Volume.BytesPerSecond = 1 << 20;
+
+        var shards = state.Indices.Single(index => index.Name == "large").Shards;
+        foreach (var shard in shards.GroupBy(each => each.Primary.Node).MaxBy(same => same.Count())!.Take(2))
+        {
+            var free = state.Nodes.Single(node => shard.Copies.TrueForAll(copy => copy.Node != node));
+            Assert.Equal(UpdateOutcome.Done, Model.Move(state.Master!, shard.Primary, free));
+        }
+    }
+}
