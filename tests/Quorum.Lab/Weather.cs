@@ -33,6 +33,9 @@ internal sealed class Weather : IAsyncDisposable
     /// <summary>How often each thing has happened.</summary>
     public Dictionary<string, int> Events { get; } = [];
 
+    /// <summary>Nothing new begins while this is set. A story of months needs such pauses, because each event costs real time.</summary>
+    public bool IsCalm { get; set; }
+
     private ClusterModel Model => _lab.World.Get<SimulatedNodes>().Model;
 
     /// <summary>Brings only AWS's rate limits and the tunnel's speed, for a story whose cluster must stay empty or is not there.</summary>
@@ -78,14 +81,19 @@ internal sealed class Weather : IAsyncDisposable
     {
         for (var tick = 0; !_end.IsCancellationRequested; tick++)
         {
-            OnCluster(Write);
-            OnCluster(Move);
-            if (tick % 20 == 3) OnCluster(RollOver);
-            if (tick % 45 == 1) OnCluster(ChangeTier);
-            if (tick % 60 == 0) await TryAsync(() => BeginSnapshotAsync(tick));
+            if (!IsCalm) await HappenAsync(tick);
 
             await _lab.Clock.Delay(Tick * (0.5 + _random.NextDouble()), _end.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
+    }
+
+    private async Task HappenAsync(int tick)
+    {
+        OnCluster(Write);
+        OnCluster(Move);
+        if (tick % 20 == 3) OnCluster(RollOver);
+        if (tick % 45 == 1) OnCluster(ChangeTier);
+        if (tick % 60 == 0) await TryAsync(() => BeginSnapshotAsync(tick));
     }
 
     private void OnCluster(Action<ClusterState> happen) => _lab.World.Do(() =>

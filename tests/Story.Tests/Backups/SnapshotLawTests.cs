@@ -33,7 +33,7 @@ public sealed class SnapshotLawTests(ITestOutputHelper output) : Story
 
     [Fact]
     [Trait(Tier.Name, Tier.Scheduled)]
-    [Trait("Weight", "30")]
+    [Trait("Weight", "200")]
     public async Task Snapshots_OfAYearWithRolls_AreNeverLateAndThinOut()
     {
         Lab.PutOption("snapshotDays", "180");
@@ -79,6 +79,10 @@ public sealed class SnapshotLawTests(ITestOutputHelper output) : Story
             var rollsAt = day % daysBetweenRolls == 0 ? chance.Next(StepsADay) : -1;
             for (var step = 0; step < StepsADay; step++)
             {
+                // In a long story the weather blows for two hours around each roll, and in one of twelve other half hours.
+                var isNearARoll = rollsAt >= 0 && Math.Abs(step - rollsAt) <= 2;
+                weather.IsCalm = days > 1 && !isNearARoll && chance.Next(12) > 0;
+
                 // A roll begins while the first repository's snapshot runs, and shortly before the second's.
                 await PassToTheNextSnapshotsAsync(early: TimeSpan.FromSeconds(step == rollsAt ? 10 + chance.Next(60) : 0));
                 if (step == rollsAt) await RollAsync(++rolls);
