@@ -1,8 +1,6 @@
 using System.Net;
-using Quorum.Clients.Aws;
 using Quorum.Clients.Aws.Buckets;
 using Quorum.Features.Verification;
-using Quorum.Testing;
 
 namespace Quorum.Tests.Snapshots;
 

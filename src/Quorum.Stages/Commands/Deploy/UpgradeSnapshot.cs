@@ -2,7 +2,6 @@ using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Secrets;
-using Quorum.Settings;
 using Quorum.Snapshots;
 
 namespace Quorum.Commands.Deploy;
