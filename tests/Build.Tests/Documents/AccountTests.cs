@@ -25,14 +25,14 @@ public sealed class AccountTests : IClassFixture<EmptyAccount>
         string[] clusters =
         [
             "Curl", "Export", "RefreshInstances", "Rollback", "RotateSecrets", "Smoke", "RestoreData", "WipeSlot",
-            "StartSlots", "MoveIn", "RenewCertificates", "Restart",
+            "StartSlots", "MoveIn", "RenewCertificates", "Restart", "Keystore",
         ];
         var others = DryRunTests.Changing().Except(["LocalUp", "LocalDown", .. clusters, .. DryRunTests.Pinning]).ToArray();
         // What needs a cluster says that there is none yet.
         foreach (var target in clusters)
             Assert.Contains(
                 "There is no stack staging yet",
-                (await TellAsync([target, "--slot-to-wipe", "es-a1", "--move-from", "old/"])).All,
+                (await TellAsync([target, "--slot-to-wipe", "es-a1", "--move-from", "old/", .. DryRunTests.ASecret])).All,
                 StringComparison.Ordinal);
         Assert.Equal(0, (await TellAsync(DryRunTests.Pinning)).ExitCode);
         var deploy = await TellAsync([.. others, "--drill-kind", "node"]);

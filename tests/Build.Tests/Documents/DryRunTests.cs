@@ -22,6 +22,9 @@ public sealed class DryRunTests(Ward ward)
     /// <summary>These ask the base image's registry.</summary>
     internal static readonly string[] Pinning = ["NextPatch", "PinBaseImage"];
 
+    /// <summary>Any file can be the value.</summary>
+    internal static readonly string[] ASecret = ["--keystore-setting", "s3.client.other.secret_key", "--keystore-file", Lab.ConfigFile];
+
     /// <summary>One run plays these. Curl would take its output, and after one deployment the others have nothing to tell.</summary>
     private static readonly string[] Telling = [.. Changing().Except([.. Pinning, "Curl", "MoveIn", "Rollback", "WipeSlot"])];
 
@@ -46,7 +49,7 @@ public sealed class DryRunTests(Ward ward)
         await File.WriteAllTextAsync(ward.Configuration, configuration + "\nlogger.a.changed.line: info\n");
         var before = await StateAsync(copy);
         await using var registry = new BaseRegistry();
-        var all = await RunAsync([.. Telling, "--drill-kind", "node", "--restore-features", "global-state"]);
+        var all = await RunAsync([.. Telling, "--drill-kind", "node", "--restore-features", "global-state", .. ASecret]);
         var write = await RunAsync("Curl", "/books", "--curl-method", "PUT", "--curl-as", "elastic");
         Assert.Contains("PUT /books", write.All, StringComparison.Ordinal);
         await RunAsync([.. Pinning, .. registry.Arguments]);

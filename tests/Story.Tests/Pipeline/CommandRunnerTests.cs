@@ -26,7 +26,7 @@ public sealed class CommandRunnerTests : Story
             .Where(type => type.IsSubclassOf(typeof(Command)) && type is { IsAbstract: false, IsNested: false }),
     ];
 
-    /// <summary>A cluster with Kibana, and with the index and the snapshot that the examples name.</summary>
+    /// <summary>A cluster with Kibana, and with the index, the snapshot and the file that the examples name.</summary>
     internal override Shape Shape => Shape.Empty.Then("library", FillLibraryAsync);
 
     [Fact]
@@ -251,6 +251,7 @@ public sealed class CommandRunnerTests : Story
 
     private static async Task FillLibraryAsync(Lab lab)
     {
+        lab.Copy.Write("secret.txt", "the value that the example of Keystore stores");
         await lab.MustAsync("Deploy --kibana");
         await lab.FillAsync(Lab.Books, documents: 1, replicas: 1);
         await lab.MustAsync("Snapshot");
