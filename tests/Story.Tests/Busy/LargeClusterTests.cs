@@ -112,7 +112,7 @@ public sealed class LargeClusterTests
         // The lab prints each step of the progress, where a terminal replaces it.
         var lines = lab.Printed.Split('\n').Where(line => !line.Contains("proof: ") && !line.Contains(" started")).ToList();
         Assert.True(lines.Count <= TwoScreens, string.Join('\n', lines.Take(2 * TwoScreens)));
-        Assert.Contains($"{indices} with no original", lab.Printed.ReplaceLineEndings(" "));
+        Assert.Contains($"{indices} indices not compared", lab.Printed.ReplaceLineEndings(" "));
     }
 
     private static async Task<List<Exchanged>> MeterAsync(Lab lab, string command)

@@ -60,6 +60,8 @@ internal static class Edits
         ["RepositoryName"] = ["search/elasticsearch"],
         ["ElasticsearchVersion"] = ["8.17.3", Lab.UsualVersion, "9.5.0", Lab.NextMajor],
         ["BaseImage"] = ["registry.example.org/elasticsearch:8.17.2"],
+        ["ElasticsearchYml"] = ["elasticsearch.own.yml"],
+        ["ClusterFilesOf"] = ["lender"],
         ["Kibana"] = ["true"],
         ["SkipRules"] = ["bastion"],
         ["AllowVersions"] = ["released-earlier"],
@@ -79,6 +81,14 @@ internal static class Edits
         [$"{Group}Heap"] = ["\"2g\""],
         [$"{Group}Attributes"] = ["""{"storage":"fast"}"""],
         [$"{Group}LoadBalancer"] = ["false"],
+    };
+
+    /// <summary>The files that a setting's sample names.</summary>
+    private static readonly Dictionary<string, (string Path, string Text)[]> NamedFiles = new()
+    {
+        ["ElasticsearchYml"] = [("images/elasticsearch/elasticsearch.own.yml", "indices.memory.index_buffer_size: 20%")],
+        ["ClusterFilesOf"] =
+            [(".nuke/parameters.lender.json", "{}"), ("cluster/ilm/lent.lender.json", """{"policy":{"phases":{}}}""")],
     };
 
     /// <summary>One definition of each kind, with a # where a second commit changes a number.</summary>
@@ -134,10 +144,17 @@ internal static class Edits
         var edits = values is not null
             ? values.Select(value => new Edit($"{key.Name}={value}", lab => key.Set(lab, value)))
             : Derived(key);
+        if (NamedFiles.TryGetValue(key.Name, out var files))
+            return edits.Select(edit => edit with { Apply = edit.Apply + (lab => WriteAll(lab, files)) });
         if (declared?.Needs is not { } other) return edits;
 
         var needed = EditsOf(Schema.Single(each => each.Name == (Setting.OfKey(other)?.Parameter ?? other))).First();
         return edits.Select(edit => edit.After(needed));
+    }
+
+    private static void WriteAll(Lab lab, (string Path, string Text)[] files)
+    {
+        foreach (var (path, text) in files) lab.Copy.Write(path, text);
     }
 
     private static IEnumerable<Edit> Derived(Key key)

@@ -25,6 +25,18 @@ public sealed class PlanLawTests
         Assert.Equal([], await new PlanTrial(lab, History.Named("revert ignoreTags")).PlayAsync());
     }
 
+    [Theory]
+    [InlineData("revert kibanaMemory")]
+    [InlineData("ElasticsearchYml")]
+    [InlineData("ClusterFilesOf")]
+    [Trait(Tier.Name, Tier.Ci)]
+    public async Task Plan_OfASettingThatChangesNoResource_IsTheDeployment(string setting)
+    {
+        await using var lab = await Lab.OpenAsync(Edits.Start);
+
+        Assert.Equal([], await new PlanTrial(lab, History.Named(setting)).PlayAsync());
+    }
+
     [Fact]
     [Trait(Tier.Name, Tier.Ci)]
     public async Task Law_WithPlantedBugs_Fails()

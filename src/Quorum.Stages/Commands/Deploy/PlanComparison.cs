@@ -9,6 +9,7 @@ using Quorum.Features.Stacks;
 using Quorum.Features.Stacks.Engines;
 using Quorum.Foundation;
 using Quorum.Infra;
+using Quorum.Infra.Config;
 using Quorum.Pipeline;
 using Quorum.Provisioning;
 using Quorum.Provisioning.Plan;
@@ -189,6 +190,8 @@ internal sealed class PlanComparison(QuorumSettings settings, PlannedCheckout ch
     private string? KibanaChange(string? tag)
     {
         var moves = Present?.Kibana?.HasAddressOf(settings.Infra) == false;
+        var resizes = Present?.Kibana is { } kibana && (kibana.MemoryGiB ?? KibanaSize.LeastGiB) != settings.Infra.KibanaMemory;
+        if (tag is not null && tag == earlier.KibanaTag && resizes) return $"a new task, with {settings.Infra.KibanaMemory} GiB";
         if (tag == earlier.KibanaTag) return moves ? "a new task, for another address" : null;
         if (tag is null) return "removed";
 
