@@ -30,7 +30,8 @@ public sealed partial class Rest
     private object ReloadAnalyzers(RestCall call, ClusterState state)
     {
         var copies = Copies(state, call).Count(copy => model.CanRead(call.Node, copy));
-        return new { _shards = new { total = copies, successful = copies, failed = 0 }, reload_details = Array.Empty<object>() };
+        var details = Find(state, call).Select(index => new { index = index.Name, reloaded_analyzers = Array.Empty<string>() });
+        return new { _shards = new { total = copies, successful = copies, failed = 0 }, reload_details = details.ToList() };
     }
 
     private static object ListSynonymSets(RestCall call, ClusterState state)

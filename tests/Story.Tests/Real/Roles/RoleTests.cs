@@ -117,16 +117,23 @@ internal static partial class RoleTests
     private static List<string> Requests(string file, Regex path)
     {
         var text = File.ReadAllText(Path.Combine(ProcessRun.Repository, file));
-        foreach (Match variable in ShellVariable().Matches(text))
+        foreach (Match variable in ShellVariable().Matches(text).Reverse())
             text = text.Replace($"${variable.Groups["name"]}", variable.Groups["value"].Value, StringComparison.Ordinal);
+
+        // A function's argument is the repository, and its sum is a time.
+        text = ShellSum().Replace(text, "1").Replace("$1", "quorum", StringComparison.Ordinal);
 
         var requests = path.Matches(text).Select(match => $"GET /{match.Groups["path"].Value}").ToList();
         Require(requests.Count > 0, $"no request was found in {file}");
         return requests;
     }
 
-    [GeneratedRegex(@"\b(?<name>[a-z]+)='(?<value>[^']+)'")]
+    // Of the values in double quotes, only a query is a part of a path.
+    [GeneratedRegex("""\b(?<name>[a-z]+)=('(?<value>[^']+)'|"(?<value>\w+=[^"]+)")""")]
     private static partial Regex ShellVariable();
+
+    [GeneratedRegex(@"\$\(\(\$\(date .*\)\)")]
+    private static partial Regex ShellSum();
 
     [GeneratedRegex("""\$\(ask ['"]?(?<path>_[^'" )]+)""")]
     private static partial Regex AskedBySlot();
