@@ -29,9 +29,14 @@ public sealed partial class Rest
 
     private object ReloadAnalyzers(RestCall call, ClusterState state)
     {
-        var copies = Copies(state, call).Count(copy => model.CanRead(call.Node, copy));
-        var details = Find(state, call).Select(index => new { index = index.Name, reloaded_analyzers = Array.Empty<string>() });
-        return new { _shards = new { total = copies, successful = copies, failed = 0 }, reload_details = details.ToList() };
+        var copies = Copies(state, call).Where(copy => model.CanRead(call.Node, copy)).ToList();
+        var details = copies.GroupBy(copy => copy.Group.Index.Name, copy => copy.Node!.Id).Select(nodes => new
+        {
+            index = nodes.Key,
+            reloaded_analyzers = Array.Empty<string>(),
+            reloaded_node_ids = nodes.Distinct().ToList(),
+        });
+        return new { _shards = new { total = copies.Count, successful = copies.Count, failed = 0 }, reload_details = details.ToList() };
     }
 
     private static object ListSynonymSets(RestCall call, ClusterState state)
