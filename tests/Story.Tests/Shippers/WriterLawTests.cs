@@ -12,6 +12,7 @@ public sealed class WriterLawTests
         ["start-slots"] = "no node answers",
         ["renew-certificates"] = "no node answers",
         ["restore-all"] = "the cluster must have no index",
+        ["restore-replace"] = "it is asked to delete all that takes writes",
         ["snapshot"] = "checksums need the writers stopped",
         ["curl"] = "it is asked to delete",
         ["destroy"] = "it is asked to delete",
@@ -80,6 +81,18 @@ public sealed class WriterLawTests
 
         if (drops) Assert.Contains("dropped after 400", (await Assert.ThrowsAsync<PromiseBrokenException>(() => law)).Message);
         else Assert.NotEmpty(await law);
+    }
+
+    [Fact]
+    public async Task Refresh_OfSomeIndices_StopsOnlyTheirShippers()
+    {
+        var refresh = Situations.Named("restore-replace");
+        await using var lab = await Lab.OpenAsync(refresh.Shape);
+        await refresh.SetUp(lab);
+
+        var writers = await WriterLaw.RequireAsync(lab, $"{refresh.Command} --restore-indices books");
+
+        Assert.Equal(["scratch"], writers.Select(writer => writer.Target));
     }
 
     [Fact]

@@ -34,7 +34,7 @@ internal sealed record RestorePlans(
     {
         if (!Replaced.IsEmpty && !consent.ConfirmsThisRun(confirm))
             throw new StageException(
-                $"Nothing was changed: {RestoreSelection.Listed([.. Replaced.Indices, .. Replaced.Streams])} would be deleted first.",
+                $"Nothing was changed: {RestoreSelection.Listed(Replaced.Names)} would be deleted first.",
                 $"if nothing that they hold here is needed, and their writers are stopped: {consent.Confirming}");
 
         if (!State.NeedsConfirm || consent.Confirms(confirm)) return;

@@ -14,7 +14,13 @@ internal sealed record ReplacedData(IReadOnlyList<string> Indices, IReadOnlyList
 
     public bool IsEmpty => Indices.Count + Streams.Count == 0;
 
-    public IEnumerable<string> Lines => IsEmpty ? [] : [$"  delete  {Words.List([.. Indices, .. Streams])}, with all their documents"];
+    public IReadOnlyList<string> Names => [.. Indices, .. Streams];
+
+    public IEnumerable<string> Lines => IsEmpty ? [] :
+    [
+        $"  first   stop the shippers of {RestoreSelection.Listed(Names)}: a write makes an index again, and the restore then fails",
+        $"  delete  {Words.List(Names)}, with all their documents",
+    ];
 
     /// <summary>It changes nothing.</summary>
     /// <returns>Also the cluster as it will be afterwards.</returns>
