@@ -1,3 +1,4 @@
+using Quorum.Features.Roll.Back;
 using Quorum.Pipeline;
 using Quorum.Roll;
 using Quorum.Rollout;
@@ -12,7 +13,7 @@ internal sealed class TakingBack(CommandRun run, ProvisionedCluster cluster)
     /// <param name="register">Registers a copy of a revision that somebody has deregistered.</param>
     public async Task<Goal> GoalAsync(bool register)
     {
-        var earlier = await cluster.Site.EarlierGoalAsync(run.Cancellation);
+        var earlier = await new EarlierGoal(cluster.Site, run.Context.EcsCluster, run.Settings).ReadAsync(run.Cancellation);
         await cluster.Renewal(run.Progress).RequireValidAsync(earlier, run.Cancellation);
         return await cluster.Site.WithActiveRevisionsAsync(earlier, register, run.Cancellation);
     }

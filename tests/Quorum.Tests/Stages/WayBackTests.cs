@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Quorum.Features.Roll;
+using Quorum.Features.Roll.Back;
 using Quorum.Foundation;
 using Quorum.Rollout;
 using Quorum.Rollout.Driving;

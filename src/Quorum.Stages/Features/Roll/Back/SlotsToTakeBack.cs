@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using Quorum.Foundation;
 using Quorum.Rollout;
 
-namespace Quorum.Features.Roll;
+namespace Quorum.Features.Roll.Back;
 
 /// <summary>Finds the slots that a rollback must bring to the revision that the roll record has for them.</summary>
 internal static class SlotsToTakeBack
