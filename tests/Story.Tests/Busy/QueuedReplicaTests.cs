@@ -9,16 +9,17 @@ public sealed class QueuedReplicaTests : Story
     private ClusterModel Model => Lab.World.Get<SimulatedNodes>().Model;
 
     [Theory]
-    [InlineData(1, true)]
-    [InlineData(3, false)]
-    public async Task Smoke_WhileNewReplicasWait_PassesOnlyIfEachHasANode(int replicas, bool passes)
+    [InlineData(3, 1, true)]
+    [InlineData(120, 1, true)]
+    [InlineData(3, 3, false)]
+    public async Task Smoke_WhileNewReplicasWait_PassesOnlyIfEachHasANode(int shards, int replicas, bool passes)
     {
         Lab.World.Do(() => Model.CreateIndex(Model.Cluster!.Master!, "large", shards: 9, replicas: 1, bytesPerShard: 1L << 30));
         await Lab.UntilAsync(Lab.IsWhole);
         await Lab.MustAsync("Snapshot");
         Lab.World.Do(MoveTwoFromOneNode);
 
-        await Lab.SendAsync("PUT", "/fresh", $$"""{"settings":{"number_of_shards":3,"number_of_replicas":{{replicas}} } }""");
+        await Lab.SendAsync("PUT", "/fresh", $$"""{"settings":{"number_of_shards":{{shards}},"number_of_replicas":{{replicas}} } }""");
         await Lab.Clock.Delay(TimeSpan.FromSeconds(10), Lab.Cancellation);
         var smoke = await Lab.RunAsync("Smoke --write-probe false");
 

@@ -197,28 +197,37 @@ public sealed record SmokeObservation
         }
     }
 
-    /// <summary>A new replica can wait for as long as other copies move. The listing shows that like one that fits on no node.</summary>
+    /// <summary>
+    /// Marks the new replicas that only wait for other copies to move. The listing calls them unassigned, as it does a
+    /// replica that fits on no node, so Elasticsearch is asked why.
+    /// </summary>
     private static async Task<IReadOnlyList<ShardCopy>> ShardsAsync(ElasticsearchClient client, CancellationToken cancellation)
     {
         var copies = await client.ShardsAsync(cancellation);
         var waiting = copies.Where(copy => copy is { Primary: false, State: ShardState.Unassigned, IsNew: true });
         var queued = new HashSet<string>();
-        foreach (var copy in waiting.DistinctBy(copy => copy.ShardName).Take(MostExplained))
+        foreach (var copy in waiting.DistinctBy(copy => copy.ShardName))
         {
-            try
-            {
-                if (!await client.IsReplicaThrottledAsync(copy.Index, copy.Shard, cancellation)) break;
+            // When the first all wait in the queue, so do the rest. A replica that fits nowhere shows once the queue is shorter.
+            if (queued.Count < MostExplained && !await IsQueuedAsync(client, copy, cancellation)) break;
 
-                queued.Add(copy.ShardName);
-            }
-            catch (ElasticsearchException)
-            {
-                // The index may have been deleted meanwhile. The checks then look again.
-                break;
-            }
+            queued.Add(copy.ShardName);
         }
 
         return queued.Count == 0 ? copies : [.. copies.Select(copy => copy with { IsQueued = queued.Contains(copy.ShardName) })];
+    }
+
+    private static async Task<bool> IsQueuedAsync(ElasticsearchClient client, ShardCopy replica, CancellationToken cancellation)
+    {
+        try
+        {
+            return await client.IsReplicaThrottledAsync(replica.Index, replica.Shard, cancellation);
+        }
+        catch (ElasticsearchException)
+        {
+            // The index may have been deleted meanwhile. The checks then look again.
+            return false;
+        }
     }
 
     private static async Task<HashSet<string>> MountedAsync(
