@@ -81,7 +81,12 @@ public sealed class OwnNamesTests
         AssertPrinted(run, names.Select(name => $"{name} is {ValueOf(name)}"));
 
         // Quorum reads its settings from the same values, so these must suit both.
-        static string ValueOf(string name) => name == nameof(IClusterParameters.SessionPlugin) ? "none" : "false";
+        static string ValueOf(string name) => name switch
+        {
+            nameof(IClusterParameters.SessionPlugin) => "none",
+            "ClusterFilesOf" => "staging",
+            _ => "false",
+        };
     }
 
     private static string OwnTarget(string name) => $"""Target {name} => _ => _.Executes(() => Console.WriteLine("our own {name}"));""";
