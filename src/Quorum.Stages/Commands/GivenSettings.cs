@@ -45,7 +45,7 @@ public static class GivenSettings
         foreach (var warning in OfTheProfile(settings)) yield return warning;
     }
 
-    /// <summary>Warns of values that are valid, and hardly what was meant.</summary>
+    /// <summary>Warns of valid values that probably do not do what the team wants.</summary>
     internal static IEnumerable<string> OfTheProfile(QuorumSettings settings) =>
         settings.Consent.InFiles.Concat(TierOverlap(settings.Infra.Slots)).Concat(SecondLocalFile(settings));
 

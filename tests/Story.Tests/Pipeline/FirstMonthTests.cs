@@ -1,3 +1,5 @@
+using System.IO.Pipes;
+using System.Text;
 using Quorum.Aws;
 using Quorum.Foundation;
 using Quorum.Stories;
@@ -96,6 +98,21 @@ public sealed class FirstMonthTests : Story
         Assert.Matches("RollService +Changed", (await Lab.MustAsync("Deploy")).Output);
     }
 
+    [Fact]
+    public async Task Secret_FromAPipe_IsStoredWhole()
+    {
+        using var writer = new AnonymousPipeServerStream(PipeDirection.Out);
+        var path = $"/dev/fd/{writer.GetClientHandleAsString()}";
+        using var readingEnd = writer.ClientSafePipeHandle;
+        writer.Write(Encoding.UTF8.GetBytes(Secret));
+        writer.SafePipeHandle.Close();
+        Lab.Copy.Write("secret.txt", Secret);
+
+        await Lab.MustAsync($"{Keystore} --keystore-file {path}");
+
+        Assert.Contains("has this value already", (await Lab.MustAsync($"{Keystore} --keystore-file secret.txt")).Output);
+    }
+
     [Theory]
     [InlineData($"{Keystore} --keystore-file {Secret}", "a file that holds the value")]
     [InlineData($"{Keystore} --keystore-file large.txt", "up to 8 KiB")]
@@ -112,6 +129,25 @@ public sealed class FirstMonthTests : Story
 
         Assert.Contains(said, refused.Message);
         Assert.DoesNotContain(Secret, refused.Message);
+    }
+
+    [Fact]
+    public async Task Restore_OfAnAlias_NamesItsIndices()
+    {
+        await Lab.SendAsync("PUT", "/shop-1", """{"aliases":{"shop":{}}}""");
+        await Lab.MustAsync("Snapshot");
+
+        Assert.Contains("shop is an alias of shop-1", (await Lab.RunAsync("RestoreData --restore-indices shop")).Output);
+    }
+
+    [Fact]
+    public async Task Search_ByPost_IsToldTheWayWithoutConsent()
+    {
+        const string search = """Curl /books/_search --curl-as elastic --curl-body {"size":1}""";
+        await Lab.CreateIndexAsync("books");
+
+        Assert.Contains("leave out --curl-method", (await Lab.RunAsync($"{search} --curl-method POST")).Output);
+        Assert.Contains("hits", (await Lab.MustAsync(search)).Output);
     }
 
     [Fact]

@@ -53,6 +53,11 @@ internal sealed record CurlCommand(
         // The remedy does not repeat the command, because that has the body, and a failure is kept in the report.
         if (!run.Settings.Consent.Confirms(Confirm))
         {
+            if (Request.IsSearch)
+                throw new StageException(
+                    $"Nothing was sent: {Request} counts as a write, by its method.",
+                    "leave out --curl-method: a search works as a GET with the same body");
+
             throw new StageException(
                 $"Nothing was sent: {Request} changes the cluster, and --confirm does not give its name.",
                 $"add --confirm {run.Settings.ClusterName} to the command");

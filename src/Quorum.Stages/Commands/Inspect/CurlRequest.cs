@@ -13,6 +13,8 @@ internal sealed record CurlRequest(HttpMethod Method, string Path, byte[]? Body 
 
     public bool Writes => IsWrite(Method.Method);
 
+    public bool IsSearch => Path.Split('?')[0].Split('/')[^1] is "_search" or "_count" or "_msearch";
+
     /// <summary>Quorum cannot know what a POST does, so a search by POST counts too.</summary>
     public static bool IsWrite(string? method) => method?.ToUpperInvariant() is not (null or "GET" or "HEAD");
 

@@ -26,6 +26,9 @@ internal sealed partial record KeystoreCommand(
 
     private string Entry => $"{KeystoreSetting} of {Kind.Name}";
 
+    // The value may come from a pipe, which can be read only once.
+    private byte[] Content => field ??= ReadFile();
+
     public override void Check()
     {
         // Somebody may have typed the secret in the place of its file.
@@ -51,7 +54,7 @@ internal sealed partial record KeystoreCommand(
     {
         var secrets = (await run.ClusterAsync()).Secrets;
         var parameter = ParameterIn(secrets.Names);
-        var wanted = KeystoreRemove ? null : TextOf(ReadFile());
+        var wanted = KeystoreRemove ? null : TextOf(Content);
 
         // Each write is a new version, for which the next deployment restarts every node.
         if (await secrets.Store.ReadAsync(parameter, run.Cancellation) == wanted)
@@ -99,9 +102,8 @@ internal sealed partial record KeystoreCommand(
         if (KeystoreFile is null || !File.Exists(Path.Combine(Root, KeystoreFile)))
             return "expected the path of a file that holds the value";
 
-        var bytes = ReadFile();
-        var isText = TextFile.WrongEncoding(bytes) is null && !string.IsNullOrWhiteSpace(TextOf(bytes));
-        return isText && bytes.Length <= MaxBytes ? null : $"expected a file with up to {MaxBytes >> 10} KiB of text in UTF-8, not empty";
+        var isText = TextFile.WrongEncoding(Content) is null && !string.IsNullOrWhiteSpace(TextOf(Content));
+        return isText && Content.Length <= MaxBytes ? null : $"expected a file with up to {MaxBytes >> 10} KiB of text in UTF-8, not empty";
     }
 
     private static string TextOf(byte[] bytes) => Encoding.UTF8.GetString(TextFile.WithoutMark(bytes));

@@ -65,10 +65,7 @@ internal static partial class CopiedFiles
 
             if (ProfilesSettings.IsOne(path))
             {
-                if (ProfilesSettings.IsNamedByAProfile(folder, path)) continue;
-
-                Remedy naming = $"name it in a profile as ElasticsearchYml: {Advice.Docs("settings-per-profile")}";
-                findings.Warn(path, null, "no profile uses it, so it is not in the image", naming);
+                ProfilesSettings.WarnIfUnused(folder, path, findings);
                 continue;
             }
 

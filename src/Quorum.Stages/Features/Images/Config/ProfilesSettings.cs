@@ -46,12 +46,14 @@ internal static partial class ProfilesSettings
         $"move it beside the Dockerfile, and name it in the profile as {Parameter}: {Advice.Docs("settings-per-profile")}");
 
     /// <summary>A file that a profile names is left out of the other profiles' images on purpose.</summary>
-    public static bool IsNamedByAProfile(string imageFolder, string path)
+    public static void WarnIfUnused(string imageFolder, string path, Findings findings)
     {
         var profiles = new DirectoryInfo(Path.Combine(imageFolder, "..", "..", ".nuke"));
-        if (!IsOne(path) || !profiles.Exists) return false;
+        var files = profiles.Exists ? profiles.EnumerateFiles("parameters*.json") : [];
+        if (files.Any(file => File.ReadAllText(file.FullName).Contains($"\"{path}\""))) return;
 
-        return profiles.EnumerateFiles("parameters*.json").Any(file => File.ReadAllText(file.FullName).Contains($"\"{path}\""));
+        Remedy naming = $"name it in a profile as {Parameter}: {Advice.Docs("settings-per-profile")}";
+        findings.Warn(path, null, "no profile uses it, so it is not in the image", naming);
     }
 
     [GeneratedRegex(@"^elasticsearch[._-][\w.-]+\.ya?ml\z")]

@@ -74,7 +74,8 @@ public sealed record InfraPlan(ResourceGraph Graph, string Json, GraphDiff Diff,
             .Append(PriceChange is { Length: > 0 } change ? $"{change}\n" : "")
             .Append(Bill.Render(Billed, Prices))
             .Append('\n');
-        if (Findings.Count == 0) text.Append($"Policies: {GraphPolicies.All.Count} checked, none broken.\n");
+        const string meaning = "They are Quorum's rules for a stack: nothing is public, all is encrypted, and so on.";
+        if (Findings.Count == 0) text.Append($"Policies: {GraphPolicies.All.Count} checked, none broken. {meaning}\n");
         foreach (var finding in Findings) text.Append($"Policy broken: {finding}\n");
         return text.ToString();
     }

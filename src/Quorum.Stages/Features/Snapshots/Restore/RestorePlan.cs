@@ -188,6 +188,10 @@ public sealed class RestorePlan
         }
 
         foreach (var absent in Absent(Snapshot, Request)) yield return new(absent, chooseAnother);
+
+        var saved = Snapshot.Indices.Concat(Snapshot.DataStreams);
+        foreach (var alias in Request.Indices.Where(_site.Aliases.ContainsKey).Except(saved))
+            yield return new($"{alias} is an alias of {Listed(_site.Aliases[alias])}", "name the indices, not their alias");
     }
 
     private IEnumerable<Problem> VersionProblems()
