@@ -5,7 +5,14 @@ namespace Build.Tests.Workflows;
 
 /// <param name="Name">With the caller's in front: <c>staging / deploy</c>.</param>
 /// <param name="Result">success, failure, cancelled or skipped.</param>
-internal sealed record PlayedJob(string Name, string Result, string Runner, IReadOnlyList<PlayedStep> Steps, string Summary = "");
+internal sealed record PlayedJob(string Name, string Result, string Runner, IReadOnlyList<PlayedStep> Steps, string Summary = "")
+{
+    /// <summary>A plain push leaves no environment out, ends in time, and does not wait for macOS and Windows.</summary>
+    public bool IsOfAPlainPush => Name is not ("go-on" or "test / desks") && !Name.EndsWith(" / left-out", StringComparison.Ordinal);
+
+    public void AssertEndedWell() =>
+        Assert.True(Result == (IsOfAPlainPush ? "success" : "skipped"), $"{Name}: {Result}\n{string.Join('\n', Steps)}");
+}
 
 /// <param name="What">The action without its version, or the command.</param>
 /// <param name="With">An action's inputs.</param>
@@ -270,9 +277,11 @@ internal sealed class PlayedRepository : IDisposable
             {
                 var variables = _syntax.Value(GitHubSyntax.Get(text, "env"), context)?.AsObject() ?? [];
                 variables["GITHUB_ACTION_PATH"] = context["github"]!["action_path"]?.DeepClone();
+                variables["GITHUB_EVENT_NAME"] = EventName;
                 variables["GITHUB_REF"] = Ref;
                 variables["GITHUB_REF_NAME"] = Ref.Split('/', 3)[2];
                 variables["GITHUB_RUN_ATTEMPT"] = $"{Attempt}";
+                variables["GITHUB_RUN_ID"] = context["github"]!["run_id"]!.DeepClone();
                 variables["GITHUB_WORKFLOW_REF"] = context["github"]!["workflow_ref"]!.DeepClone();
                 var folder = _syntax.Value(GitHubSyntax.Get(text, "working-directory"), context)?.ToString() ?? ".";
                 var running = step["uses"] is null ? runner.RunAsync(what, variables, folder) : runner.UseAsync(what, with);

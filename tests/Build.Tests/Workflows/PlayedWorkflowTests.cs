@@ -23,24 +23,21 @@ public sealed class PlayedWorkflowTests : IAsyncLifetime
 
         var jobs = await _repository.PlayAsync("deploy.yml");
 
-        Assert.All(jobs, job => Assert.True(job.Result == Expected(job), $"{job.Name}: {string.Join('\n', job.Steps)}"));
-        Assert.Equal(
-            ["staging / deploy", "production / deploy"],
-            jobs.Select(job => job.Name).Where(name => !name.StartsWith("test / ", StringComparison.Ordinal)));
+        Assert.All(jobs, job => job.AssertEndedWell());
+        var afterTheTests = jobs.Where(job => job.IsOfAPlainPush && !job.Name.StartsWith("test / ", StringComparison.Ordinal)).ToList();
+        Assert.Equal(["staging / deploy", "make-way / cancel", "production / deploy"], afterTheTests.Select(job => job.Name));
         Assert.Contains("test / containers", jobs.Select(job => job.Name).TakeWhile(name => name != "staging / deploy"));
         Assert.Equal(
             [
                 "Deploy --profile staging as=arn:aws:iam::123456789012:role/staging-deploy account=123456789012 token=",
                 "Deploy --profile prod as=arn:aws:iam::123456789012:role/production-deploy account=123456789012 token=",
             ], _repository.Calls.Where(line => line.StartsWith("Deploy", StringComparison.Ordinal)));
-        foreach (var (job, profile) in jobs.TakeLast(2).Zip(["staging", "prod"]))
+        var deployments = afterTheTests.Where(job => job.Name.EndsWith(" / deploy", StringComparison.Ordinal));
+        foreach (var (job, profile) in deployments.Zip(["staging", "prod"]))
             Assert.True(
                 Fits(job.Runner, profile),
                 $"{profile}'s ImagePlatform is not the one of {job.Runner}: with a RUN in the Dockerfile, its image cannot be built there (deploy.yml, runner)");
     }
-
-    // A deployment does not wait for macOS and Windows.
-    private static string Expected(PlayedJob job) => job.Name == "test / desks" ? "skipped" : "success";
 
     private static bool Fits(string runner, string profile) => Given.Read($"--profile {profile}").Items("ImagePlatform")
         .Contains(runner.EndsWith("-arm", StringComparison.Ordinal) ? "linux/arm64" : "linux/amd64");
@@ -90,7 +87,7 @@ public sealed class PlayedWorkflowTests : IAsyncLifetime
 
         var jobs = await _repository.PlayAsync(workflow);
 
-        Assert.All(jobs, each => Assert.True(each.Result == Expected(each), $"{each.Name}: {string.Join('\n', each.Steps)}"));
+        Assert.All(jobs, each => each.AssertEndedWell());
         var skipped = jobs.First(each => each.Name == job);
         Assert.StartsWith(
             $"::notice title={said}",

@@ -25,7 +25,8 @@ public sealed class TeamWorkflowTests : IDisposable
         team.Secrets["PULUMI_ACCESS_TOKEN"] = "secret";
 
         Assert.Equal(["Deploy --profile staging", "Deploy --profile prod"], await PlayAsync(team, $"{prefix}deploy.yml", "search"));
-        Assert.All(team.Calls, call => Assert.EndsWith("token=secret", call, StringComparison.Ordinal));
+        Assert.Equal(2, team.Calls.Count(call => call.EndsWith("token=secret", StringComparison.Ordinal)));
+        Assert.Contains(team.Calls, call => call.StartsWith($"gh run list --workflow {prefix}deploy.yml ", StringComparison.Ordinal));
 
         Assert.Equal(["Smoke --profile prod", "RestoreDrill --profile staging"], await PlayAsync(team, $"{prefix}nightly.yml", "search"));
         Assert.All(team.Calls[..2], call => Assert.EndsWith("token=secret", call, StringComparison.Ordinal));
@@ -51,13 +52,14 @@ public sealed class TeamWorkflowTests : IDisposable
     }
 
     [Theory]
-    [InlineData("staging", "natGateways=one")]
+    [InlineData("staging", "one")]
     [InlineData("prod", null)]
-    public void Template_EachCluster_HasItsOwnRepositoryAndBothFitTheQuotaOfElasticIps(string profile, string? options)
+    public void Template_EachCluster_HasItsOwnRepositoryAndBothFitTheQuotaOfElasticIps(string profile, string? natGateways)
     {
         var files = Template.Files(ProcessRun.Repository, new("packed/from", "abc"));
         var parameters = JsonNode.Parse(files[$".nuke/parameters.{profile}.json"])!;
-        Assert.Equal(("{{name}}/" + profile, options), ((string?)parameters["RepositoryName"], (string?)parameters["InfraOptions"]));
+        Assert.Equal("{{name}}/" + profile, (string?)parameters["RepositoryName"]);
+        Assert.Equal(natGateways, (string?)parameters["InfraOptions"]!["natGateways"]);
     }
 
     [Fact]
@@ -94,7 +96,7 @@ public sealed class TeamWorkflowTests : IDisposable
         foreach (var file in files) _folder.Write($"search/{cluster}/{file}", "");
         using var caller = await PushCallerAsync(input);
 
-        var job = Assert.Single(await caller.PlayAsync("ship.yml"));
+        var job = Assert.Single(await caller.PlayAsync("ship.yml"), each => each.Result != "skipped");
 
         Assert.Empty(caller.Calls);
         Assert.Contains(said, Assert.Single(job.Steps, step => step.Outcome == "failure").Said);
@@ -125,7 +127,7 @@ public sealed class TeamWorkflowTests : IDisposable
     private static async Task<IEnumerable<string>> PlayAsync(PlayedRepository repository, string workflow, string cluster)
     {
         var jobs = await repository.PlayAsync(workflow);
-        Assert.All(jobs, job => Assert.True(job.Result == "success", $"{job.Name}: {string.Join('\n', job.Steps)}"));
+        Assert.All(jobs, job => job.AssertEndedWell());
         Assert.All(
             jobs.SelectMany(job => job.Steps).Where(step => step.What.Contains("build.sh", StringComparison.Ordinal)),
             step => Assert.Contains($"\"{cluster}-local\"", step.Said, StringComparison.Ordinal));

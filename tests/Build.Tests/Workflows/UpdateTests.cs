@@ -134,6 +134,29 @@ public sealed class UpdateTests : IDisposable
     }
 
     [Fact]
+    public async Task Update_InASubfolder_GivesEachCallOnlyItsInputsAndTheNewCommit()
+    {
+        await SharedCheckout.GitAsync(_folder.At("top"), "init", "-q");
+        foreach (var edit in new CallerWorkflows(At("")).Edits(source: null)) edit.Apply();
+
+        var outcome = _update.Run(dryRun: false);
+
+        var files = Directory.GetFiles(_folder.At("top/.github/workflows"));
+        var calls = files.SelectMany(file => new WorkflowFile(file, File.ReadAllText(file)).Jobs).ToList();
+        Assert.Contains(calls, call => call.Name == "make-way");
+        Assert.Empty(outcome.Facts);
+        foreach (var call in calls)
+        {
+            var uses = call.Body["uses"].Text!.Split('@');
+            var called = Yaml.Parse(File.ReadAllText(Path.Combine(ProcessRun.Repository, uses[0][$"{Makers}/".Length..])));
+            var inputs = called["on"]["workflow_call"]["inputs"];
+            Assert.All(call.Body["with"].Entries, given => Assert.True(inputs[given.Key].Exists, $"{call.At} has no input {given.Key}"));
+            Assert.Equal(inputs["folder"].Exists, call.Body["with"]["folder"].Exists);
+            Assert.Equal(NewCommit, uses[1]);
+        }
+    }
+
+    [Fact]
     public async Task Update_BelowARepositoryThatIgnoresIt_LeavesTheWorkflowsWhereTheyAre()
     {
         await SharedCheckout.GitAsync(_folder.At("top"), "init", "-q");

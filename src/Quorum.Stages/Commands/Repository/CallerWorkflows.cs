@@ -93,7 +93,8 @@ internal sealed partial class CallerWorkflows
 
     private List<Call> CallsForThisCluster(string file, string text)
     {
-        var calls = Calls(file, text);
+        var all = Calls(file, text);
+        var calls = all.FindAll(call => call.TakesFolder);
 
         // A call without a folder means the cluster at the top of the repository, and there may be none.
         var lacksFolder = _top != _root && calls.Any(call => call.Folder is null);
@@ -103,7 +104,8 @@ internal sealed partial class CallerWorkflows
                 + $"If it is for this cluster, add 'folder: {_folder}' under 'with:' and run Update.");
         }
 
-        return calls.FindAll(call => Path.GetRelativePath(_root, Path.Combine(_top, call.Folder ?? ".")) == ".");
+        var own = calls.FindAll(call => Path.GetRelativePath(_root, Path.Combine(_top, call.Folder ?? ".")) == ".");
+        return own is [] ? [] : all.FindAll(call => own.Contains(call) || !call.TakesFolder);
     }
 
     /// <param name="called">The reusable workflows that the files at the top already call for this cluster.</param>
@@ -242,7 +244,7 @@ internal sealed partial class CallerWorkflows
 
     private string WithFolder(string text, Call call)
     {
-        if (call.Folder is not null) return text;
+        if (call.Folder is not null || !call.TakesFolder) return text;
 
         var input = $"folder: {JsonSerializer.Serialize(_folder)}";
         if (Child(call.Job, "with") is YamlMappingNode { Children.Count: > 0 } with)
@@ -301,6 +303,9 @@ internal sealed partial class CallerWorkflows
         public string Repository => Target.Groups["repository"].Value;
 
         public string Commit => Target.Groups["commit"].Value;
+
+        /// <summary>The others serve the jobs beside them. GitHub would refuse a file that gives them a folder.</summary>
+        public bool TakesFolder => Workflow is not ("deploy-again" or "make-way");
 
         public string? Folder => (Child(Child(Job, "with"), "folder") as YamlScalarNode)?.Value;
     }
