@@ -2,6 +2,7 @@ using System.Net;
 using Quorum.Elasticsearch;
 using Quorum.Features.Snapshots.Choice;
 using Quorum.Foundation;
+using Quorum.Snapshots;
 using ClusterAnswers = Quorum.Rollout.Observing.ClusterAnswers;
 
 namespace Quorum.Smoke;
@@ -242,17 +243,22 @@ public sealed record SmokeObservation
     private static async Task<IReadOnlyList<SnapshotInfo>> SnapshotsAsync(
         ElasticsearchClient client, Dictionary<string, string> unread, CancellationToken cancellation)
     {
+        // Nearly every cluster has Quorum's repository. Asked for now, its list needs no command of its own on the bastion.
+        var ofQuorums = RecentAsync(RepositoryGoal.DefaultName);
         var all = new List<SnapshotInfo>();
+
         // A repository that is only read is another cluster's.
         var repositories = await client.RepositoriesAsync(cancellation);
         foreach (var repository in repositories.Where(each => each.Settings.GetValueOrDefault("readonly") != "true"))
         {
-            var recent = await TryAsync(WholeSnapshots.ReadRecentAsync(client, repository.Name, cancellation)!);
+            var recent = await (repository.Name == RepositoryGoal.DefaultName ? ofQuorums : RecentAsync(repository.Name));
             all.AddRange(recent.Value ?? []);
             if (recent.Error is { } why) unread[repository.Name] = why;
         }
 
         return all;
+
+        Task<Reading<List<SnapshotInfo>>> RecentAsync(string name) => TryAsync(WholeSnapshots.ReadRecentAsync(client, name, cancellation)!);
     }
 
     /// <param name="trusted">Gets what <see cref="Trusted"/> tells.</param>

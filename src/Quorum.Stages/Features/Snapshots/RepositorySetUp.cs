@@ -19,8 +19,11 @@ internal sealed class RepositorySetUp(ClusterSnapshots snapshots, IClock clock, 
         var fact = IsBackup ? "Backups" : "Snapshots";
         try
         {
+            // Through the bastion, both share their first command. What was listed before a change does not count.
+            var listing = snapshots.NewestHeadAsync(cancellation);
             var repository = await snapshots.EnsureAsync(progress, cancellation);
-            var newest = await NewestAsync(repository, progress, cancellation);
+            var found = await (repository.Changed ? snapshots.NewestHeadAsync(cancellation) : listing);
+            var newest = await NewestAsync(found, repository, progress, cancellation);
             var state = newest is null ? "the first snapshot goes on by itself" : $"newest {newest.Snapshot}";
             return new(fact, $"{repository.Name} ({repository.Type}), {state}; policy {repository.Policy}");
         }
@@ -32,9 +35,9 @@ internal sealed class RepositorySetUp(ClusterSnapshots snapshots, IClock clock, 
     }
 
     private async Task<SnapshotInfo?> NewestAsync(
-        RepositoryState repository, IProgress<StageProgress> progress, CancellationToken cancellation)
+        SnapshotInfo? newest, RepositoryState repository, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
-        if (await snapshots.NewestHeadAsync(cancellation) is not { } newest) return await FirstAsync(progress, cancellation);
+        if (newest is null) return await FirstAsync(progress, cancellation);
 
         // A shorter interval must hold from its first minute on, because the smoke test comes next.
         var isDue = clock.Now - newest.Ended > snapshots.Goal.Schedule.Every;
