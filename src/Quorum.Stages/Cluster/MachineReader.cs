@@ -34,9 +34,9 @@ internal sealed class MachineReader(StageContext context, CancellationToken canc
         async Task<SlotMachine> MachineAsync(SlotOutputs slot)
         {
             var instance = instances.Where(each => each.Tags.Value(SlotTag) == slot.Name).MaxBy(each => each.LaunchTime);
-            if (instance is null) return new() { Missing = await MissingAsync(slot) };
+            var own = volumes.Where(volume => volume.Tags.Value(SlotTag) == slot.Name).OrderBy(volume => volume.CreateTime).ToList();
+            if (instance is null) return new() { Missing = await MissingAsync(slot), AlsoLacksVolume = own is [] };
 
-            var own = volumes.Where(volume => volume.Tags.Value(SlotTag) == slot.Name).OrderBy(volume => volume.CreateTime);
             return new()
             {
                 Instance = instance.InstanceId,

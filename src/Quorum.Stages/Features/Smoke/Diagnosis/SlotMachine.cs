@@ -21,6 +21,9 @@ internal sealed record SlotMachine
     /// <summary>Why the group has no instance; null when it has one.</summary>
     public MissingInstance? Missing { get; init; }
 
+    /// <summary>A slot without an instance has no volume either, so the next instance would wait in vain.</summary>
+    public bool AlsoLacksVolume { get; init; }
+
     public string Instance { get; init; } = "";
 
     public TimeSpan Age { get; init; }
@@ -42,6 +45,7 @@ internal sealed record SlotMachine
 
     public Link FirstBroken => this switch
     {
+        { Missing.IsRefused: false, AlsoLacksVolume: true } => Link.NoVolume,
         { Missing: not null } => Link.Group,
         { IsImpaired: true } => Link.Instance,
         { Volumes: [] } => Link.NoVolume,
