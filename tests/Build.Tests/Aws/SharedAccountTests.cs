@@ -58,10 +58,11 @@ public sealed partial class SharedAccountTests
             .Replace("OWNER@OWNER-ID/NAME@ID", AwsAccount.Repository, StringComparison.Ordinal)
             .Replace("YOUR-STATE/OWNER/NAME", "quorum-state/octo-org/octo-repo", StringComparison.Ordinal);
         var parameters = JsonNode.Parse(File.ReadAllText(copy.At(file)))!;
-        parameters["InfraOptions"] = options + AwsAccount.Quick;
+        var pairs = JsonNode.Parse(options)!.AsObject().Select(option => $"{option.Key}={option.Value}");
+        parameters["InfraOptions"] = string.Join(';', pairs) + AwsAccount.Quick;
         copy.Write(file, parameters.ToJsonString());
     }
 
-    [GeneratedRegex("\"InfraOptions\": \"(.*)\"")]
+    [GeneratedRegex("\"InfraOptions\": ({[^}]*})")]
     private static partial Regex Options();
 }

@@ -41,10 +41,11 @@ public sealed class DeployRoleTests(DeployRoleTests.Run run) : IClassFixture<Dep
     [Fact]
     public void Requests_OfAWholeRun_AreOfEveryKindThatThePipelineMakes() => Assert.Equal(
         // SessionTunnelTests, ImageRetentionTests, AwsProfileTests, ObedienceTests, AccountFitTests and WayOutTests check these.
-        // The embedded AWS has neither S3 nor KMS, so their calls and DescribeSnapshots are made only in the tests of the stack.
+        // The embedded AWS has neither S3 nor KMS. The tests of the stack and of backups make their calls, and DescribeSnapshots.
         "AddTagsToResource BatchDeleteImage CreateTags DeleteObjects DeleteTags DescribeAccountAttributes DescribeAddresses "
-            + "DescribeDhcpOptions DescribeSnapshots DescribeVolumeStatus DescribeVpcs GetConsoleOutput GetEbsDefaultKmsKeyId "
-            + "ListGrants ListKeys ListVersions PutPublicAccessBlock StartSession TagResource TerminateSession",
+            + "DescribeDhcpOptions DescribeSnapshots DescribeVolumeStatus DescribeVpcs GetBucketVersioning GetConsoleOutput "
+            + "GetEbsDefaultKmsKeyId ListGrants ListKeys ListObjectsV2 ListVersions PutPublicAccessBlock StartSession TagResource "
+            + "TerminateSession",
         string.Join(' ', SentRequests.Possible().Except(run.Requests.Select(sent => sent.Operation)).Order(StringComparer.Ordinal)));
 
     [Fact]

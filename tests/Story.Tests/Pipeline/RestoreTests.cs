@@ -44,7 +44,7 @@ public sealed class RestoreTests : Story
         Assert.EndsWith("12 documents; 1 index with the original's checksum", throughSsm.Summary);
 
         await client.DeleteDocumentAsync("books", "1", default);
-        Assert.EndsWith("1 unlike the original", (await Lab.RestoreAsync([.. command, "--restore-prefix", "old-"])).Summary);
+        Assert.EndsWith("1 index unlike the original", (await Lab.RestoreAsync([.. command, "--restore-prefix", "old-"])).Summary);
 
         // The newest snapshot lacks it.
         await client.DeleteIndexAsync("books", default);

@@ -77,48 +77,6 @@ public abstract class StackDays : Story
         await FailsAsync(Provision, "es-a1 has 500 GiB");
     }
 
-    [Fact]
-    public async Task Volume_RestoredFromAnEbsSnapshotWithItsTags_IsAdoptedOnceItsDateIsAccepted()
-    {
-        using var engine = await BeginAsync();
-        await Lab.MustAsync(Provision);
-        var before = await NamesAsync();
-        var restored = new VolumeByHand(Lab, "es-a1").Restore(takenAt: new(2026, 3, 4, 5, 6, 0, TimeSpan.Zero));
-
-        await FailsAsync($"{Provision} --dry-run", $"es-a1: {restored} has the data of 2026-03-04 05:06 UTC");
-        var asked = await FailsAsync(Provision, "--allow restored-es-a1-data");
-        Assert.Contains("es-a1-data: is gone", asked.Output);
-
-        const string allowing = $"{Provision} --allow restored-es-a1-data";
-        Assert.Contains("would adopt: Volume es-a1-data", (await Lab.MustAsync($"{allowing} --dry-run")).Output);
-        var run = await Lab.MustAsync(allowing);
-        Assert.Contains($"es-a1-data: adopted ({restored})", run.Output);
-        Assert.DoesNotContain("is lost", run.Output);
-        Assert.Equal(before, await NamesAsync());
-        Assert.Contains("nothing to change", (await Lab.MustAsync(Provision)).Output);
-    }
-
-    [Fact]
-    public async Task Create_WhoseAnswerIsLost_IsAdoptedOnlyWithTheClustersTag()
-    {
-        using var engine = await BeginAsync();
-        var provider = Lab.World.Get<Provider>();
-        Lab.World.Do(() => provider.Unanswered.UnionWith(["nat-a", "smoke-document"]));
-        Assert.Matches("(?s)nat-a: adopted.*smoke-document: adopted", (await Lab.MustAsync(Provision)).Output);
-        Assert.Distinct(await NamesAsync());
-
-        var document = Lab.World.Get<ResourceStore>().Graph.Resources.Single(each => each.Name == "smoke-document");
-        Lab.World.Do(() => provider.Remove(document));
-        await Lab.RefusingAsync(document.Name, () => FailsAsync(Provision, "smoke-document: LimitExceeded"));
-        document.Inputs["tags"]!["quorum:cluster"] = "another";
-        Lab.World.Do(() => provider.Put(document));
-
-        await FailsAsync(Provision, "has the name of smoke-document already, without the tag quorum:cluster=quorum-test");
-        Assert.DoesNotContain(document.Name, (await Lab.MustAsync("Destroy --dry-run")).Output);
-        document.Inputs["tags"]!["quorum:cluster"] = Lab.ClusterName;
-        Assert.Contains("smoke-document: adopted", (await Lab.MustAsync(Provision)).Output);
-    }
-
     private protected virtual async Task<IDisposable?> BeginAsync()
     {
         await Lab.MustAsync("LocalUp");
@@ -188,6 +146,48 @@ public sealed class EmbeddedDayTests : StackDays
         await Lab.MustAsync("Deploy");
 
         Assert.Equal(2, await Lab.StartedCopiesAsync("kept"));
+    }
+
+    [Fact]
+    public async Task Volume_RestoredFromAnEbsSnapshotWithItsTags_IsAdoptedOnceItsDateIsAccepted()
+    {
+        await BeginAsync();
+        await Lab.MustAsync(Provision);
+        var before = await NamesAsync();
+        var restored = new VolumeByHand(Lab, "es-a1").Restore(takenAt: new(2026, 3, 4, 5, 6, 0, TimeSpan.Zero));
+
+        await FailsAsync($"{Provision} --dry-run", $"es-a1: {restored} has the data of 2026-03-04 05:06 UTC");
+        var asked = await FailsAsync(Provision, "--allow restored-es-a1-data");
+        Assert.Contains("es-a1-data: is gone", asked.Output);
+
+        const string allowing = $"{Provision} --allow restored-es-a1-data";
+        Assert.Contains("would adopt: Volume es-a1-data", (await Lab.MustAsync($"{allowing} --dry-run")).Output);
+        var run = await Lab.MustAsync(allowing);
+        Assert.Contains($"es-a1-data: adopted ({restored})", run.Output);
+        Assert.DoesNotContain("is lost", run.Output);
+        Assert.Equal(before, await NamesAsync());
+        Assert.Contains("nothing to change", (await Lab.MustAsync(Provision)).Output);
+    }
+
+    [Fact]
+    public async Task Create_WhoseAnswerIsLost_IsAdoptedOnlyWithTheClustersTag()
+    {
+        await BeginAsync();
+        var provider = Lab.World.Get<Provider>();
+        Lab.World.Do(() => provider.Unanswered.UnionWith(["nat-a", "smoke-document"]));
+        Assert.Matches("(?s)nat-a: adopted.*smoke-document: adopted", (await Lab.MustAsync(Provision)).Output);
+        Assert.Distinct(await NamesAsync());
+
+        var document = Lab.World.Get<ResourceStore>().Graph.Resources.Single(each => each.Name == "smoke-document");
+        Lab.World.Do(() => provider.Remove(document));
+        await Lab.RefusingAsync(document.Name, () => FailsAsync(Provision, "smoke-document: LimitExceeded"));
+        document.Inputs["tags"]!["quorum:cluster"] = "another";
+        Lab.World.Do(() => provider.Put(document));
+
+        await FailsAsync(Provision, "has the name of smoke-document already, without the tag quorum:cluster=quorum-test");
+        Assert.DoesNotContain(document.Name, (await Lab.MustAsync("Destroy --dry-run")).Output);
+        document.Inputs["tags"]!["quorum:cluster"] = Lab.ClusterName;
+        Assert.Contains("smoke-document: adopted", (await Lab.MustAsync(Provision)).Output);
     }
 
     [Fact]
