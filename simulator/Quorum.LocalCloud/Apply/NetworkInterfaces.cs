@@ -40,9 +40,20 @@ internal static class NetworkInterfaces
     {
         var ofInstances = graph.OfType(ResourceTypes.Group).Select(group =>
             new Entry($"eni-{group.Name}", Texts(group, "vpcZoneIdentifiers")[0], Texts(graph.TemplateOf(group), "vpcSecurityGroupIds")));
-        var ofGateways = graph.OfType("aws:ec2/natGateway:NatGateway").Select(gateway =>
+        var ofGateways = GatewaysOfEveryVpc(graph).Select(gateway =>
             new Entry($"eni-{gateway.Name}", gateway.Text("subnetId"), [], $"Interface for NAT Gateway {gateway.Id}"));
         return [.. ofInstances.Where(each => each.Groups.Length > 0), .. ofGateways, .. OfApplications(graph)];
+    }
+
+    /// <summary>
+    /// All stacks give their VPC the same id, so a request cannot say which it means. A gateway that only some of them have is left
+    /// out, because the others would take it for a stranger's.
+    /// </summary>
+    private static IEnumerable<GraphResource> GatewaysOfEveryVpc(Graph graph)
+    {
+        var stacks = graph.OfType("aws:ec2/vpc:Vpc").DistinctBy(vpc => vpc.Stack).Count();
+        var namesakes = graph.OfType("aws:ec2/natGateway:NatGateway").GroupBy(gateway => gateway.Id);
+        return namesakes.Where(same => same.Count() >= stacks).Select(same => same.First());
     }
 
     private static IEnumerable<Entry> OfApplications(Graph graph) => graph.OfType(Type).Select(each =>

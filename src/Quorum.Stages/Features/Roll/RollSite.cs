@@ -7,10 +7,8 @@ using Quorum.Registry;
 using Quorum.Roll;
 using Quorum.Rollout;
 using Quorum.Rollout.Reshaping;
-using Quorum.Rollout.Versions;
 using Quorum.Secrets;
 using Quorum.Settings;
-using Task = System.Threading.Tasks.Task;
 
 namespace Quorum.Features.Roll;
 
