@@ -63,7 +63,7 @@ internal static class PlacementRules
             var first = shards[0];
             var tier = InTier(view, first);
             var admitted = tier.Where(slot => Admits(view, first, slot));
-            var crowded = admitted.Where(slot => CopiesOn(shards, slot) > first.MostPerNode);
+            var crowded = first.MostPerNode is { } most ? admitted.Where(slot => CopiesOn(shards, slot) > most) : SlotSet.Empty;
             if (!matters(shards, (view.Goal.All - admitted) | crowded)) continue;
 
             var cramped = TooFewPlaces(view, shards, tier, admitted);

@@ -63,6 +63,24 @@ public sealed class PlacementRuleTests
     public void Roll_NodesOverTheClustersLimit_HaltsOnlyWithoutPlaces(int shards, string? why) =>
         AssertHalts(Decide(Shards(shards), mostPerNode: 1), why, "cluster.routing.allocation.total_shards_per_node");
 
+    /// <summary>Allocated bytes stand for the work, because they do not depend on the machine's speed.</summary>
+    [Fact]
+    public void Rule_WithTenTimesTheSlots_DoesNotReadTheShardsForEachSlot()
+    {
+        var shards = Enumerable.Range(0, 5000).Select(number => Make.Shard("logs", number, 0, 2) with { Tiers = [SlotRoles.Hot] });
+
+        Assert.InRange(BytesWith(slotsPerZone: 10), 1, 2 * BytesWith(slotsPerZone: 1));
+
+        long BytesWith(int slotsPerZone)
+        {
+            var goal = Make.Goal(3, slotsPerZone);
+            var view = new RollView(Make.Calm(goal, cluster: calm => calm with { Shards = [.. shards] }), goal, Policy.Default);
+            var before = GC.GetAllocatedBytesForCurrentThread();
+            Assert.Null(view.CannotReturn);
+            return GC.GetAllocatedBytesForCurrentThread() - before;
+        }
+    }
+
     [Fact]
     public void Roll_NodeOverTheClustersLimit_NamesAnIndexOfThatNode() => AssertHalts(
         Decide([Make.Shard("others", 0, 2, 4), .. Shards(4)], mostPerNode: 1),
