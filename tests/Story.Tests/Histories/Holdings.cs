@@ -9,7 +9,8 @@ namespace Quorum.Stories.Histories;
 
 /// <summary>
 /// What a cluster has that a deployment could take away, read past Quorum's guards. A slot, a user, a key, the end of a login or a
-/// definition counts 1, and a retention counts its days. Retentions are found by their names, so a new one is covered.
+/// definition counts 1, a schedule counts its snapshots, and a retention counts its days.
+/// Retentions are found by their names, so a new one is covered.
 /// </summary>
 internal sealed partial class Holdings
 {
@@ -21,7 +22,12 @@ internal sealed partial class Holdings
         var holdings = new Holdings();
         foreach (var service in (await lab.TasksBySlotAsync()).Keys) holdings._amounts[service] = 1;
 
-        foreach (var resource in (await AppliedGraph.ReadAsync(lab.Settings, lab.Cancellation))!.Graph.Resources)
+        var stack = (await AppliedGraph.ReadAsync(lab.Settings, lab.Cancellation))!.Graph;
+        var snapshots = StackSlots.Of(stack)!.SnapshotPlan;
+        holdings._amounts["snapshots a day"] = TimeSpan.FromDays(1) / snapshots.Own.Every;
+        if (snapshots.Bucket is not null) holdings._amounts["backups a day"] = TimeSpan.FromDays(1) / snapshots.Backup.Every;
+
+        foreach (var resource in stack.Resources)
         {
             if (resource.Type == "aws:lb/loadBalancer:LoadBalancer") holdings._amounts[$"the load balancer {resource.Name}"] = 1;
             if (resource.Text("cidrIpv4") is { } block && IsChosen(resource)) holdings._networks.Add(block);

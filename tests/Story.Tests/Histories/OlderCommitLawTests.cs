@@ -50,6 +50,7 @@ public sealed class OlderCommitLawTests
     [InlineData("logRetentionDays", "retentionInDays")]
     [InlineData("cluster/ilm=changed", "min_age")]
     [InlineData("cluster/users", "user ada")]
+    [InlineData("snapshotInterval", "snapshots a day")]
     public async Task Law_WithoutTheGuard_NamesWhatWasTakenAway(string history, string lost)
     {
         await using var lab = await Lab.OpenAsync(Team.Start);
