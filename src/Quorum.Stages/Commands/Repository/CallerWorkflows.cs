@@ -304,7 +304,7 @@ internal sealed partial class CallerWorkflows
 
         public string Commit => Target.Groups["commit"].Value;
 
-        /// <summary>The others serve the jobs beside them. GitHub would refuse a file that gives them a folder.</summary>
+        /// <summary>Two workflows only start or cancel runs, and have no input "folder". GitHub refuses an unknown input.</summary>
         public bool TakesFolder => Workflow is not ("deploy-again" or "make-way");
 
         public string? Folder => (Child(Child(Job, "with"), "folder") as YamlScalarNode)?.Value;

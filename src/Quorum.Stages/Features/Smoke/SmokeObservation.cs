@@ -243,7 +243,7 @@ public sealed record SmokeObservation
     private static async Task<IReadOnlyList<SnapshotInfo>> SnapshotsAsync(
         ElasticsearchClient client, Dictionary<string, string> unread, CancellationToken cancellation)
     {
-        // Nearly every cluster has Quorum's repository. Asked for now, its list needs no command of its own on the bastion.
+        // Requests that begin together share one RunCommand on the bastion. So Quorum's repository is listed before it is known to exist.
         var ofQuorums = RecentAsync(RepositoryGoal.DefaultName);
         var all = new List<SnapshotInfo>();
 

@@ -19,7 +19,7 @@ internal sealed class RepositorySetUp(ClusterSnapshots snapshots, IClock clock, 
         var fact = IsBackup ? "Backups" : "Snapshots";
         try
         {
-            // Through the bastion, both share their first command. What was listed before a change does not count.
+            // The listing begins early, to share one RunCommand with the check of the repository. A changed repository is listed again.
             var listing = snapshots.NewestHeadAsync(cancellation);
             var repository = await snapshots.EnsureAsync(progress, cancellation);
             var found = await (repository.Changed ? snapshots.NewestHeadAsync(cancellation) : listing);
