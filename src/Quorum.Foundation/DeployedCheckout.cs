@@ -5,6 +5,9 @@ namespace Quorum.Foundation;
 /// <param name="Stack">The same for <c>ProvisionInfra</c>.</param>
 internal sealed record DeployedCheckout(string? Nodes, string? Stack)
 {
+    /// <summary>Begins the advice when no commit has the deployed files, so that any deployment may bring something new.</summary>
+    public const string LookFirst = "after a look at";
+
     private const int ShortId = 8;
 
     /// <summary>The stack has a later commit than the nodes, and a deployment of theirs must not take it back.</summary>
@@ -17,7 +20,7 @@ internal sealed record DeployedCheckout(string? Nodes, string? Stack)
     public string Write(Advice advice, string command)
     {
         var isOfTheStack = advice.Target == Advice.ProvisionInfra.Target;
-        if ((isOfTheStack ? Stack : Nodes) is not { } commit) return $"{command} --dry-run";
+        if ((isOfTheStack ? Stack : Nodes) is not { } commit) return $"{LookFirst} {command} --dry-run, {command}";
 
         if (KeepsTheStack && !isOfTheStack) command += $" --skip {Advice.ProvisionInfra.Target}";
         return commit == Here ? command : $"git switch --detach {commit[..ShortId]} && {command}";

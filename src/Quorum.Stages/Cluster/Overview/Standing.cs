@@ -58,6 +58,8 @@ internal sealed record Standing(string? Commit, string Text)
             KeepsTheStack = isStackAhead,
             Here = main.IsWorkflowsCheckout ? null : checkout.Head(),
         };
+        if (mending.Nodes is null && whole != nodes) facts.Add($"cluster/ is from {Checkout.Short(whole.Id)}, which no branch has");
+
         IEnumerable<string> distances = mending.Nodes == whole.Id || whole != nodes
             ? Distances(checkout, nodes.Id, main.Name)
             : [mending.Nodes is null ? "no branch has that commit" : $"it is now {Checkout.Short(mending.Nodes)}"];

@@ -28,7 +28,11 @@ public static partial class NextCommand
 
     /// <summary>Returns a step in parts. Its words are searched too, because released types carry their commands as text.</summary>
     internal static IEnumerable<(bool IsCommand, string Text)> Parts(RemedyStep step) =>
-        step.Parts.SelectMany(part => part.Command is null ? Parts(part.Words) : [(true, part.Command.ToString())]);
+        from part in step.Parts
+        let text = part.ToString()
+        let isOneCommand = part.Command is not null && !text.StartsWith(DeployedCheckout.LookFirst, StringComparison.Ordinal)
+        from piece in isOneCommand ? [(true, text)] : Parts(text)
+        select piece;
 
     /// <summary>The text in parts: what a person can copy into a terminal, and the words around it.</summary>
     internal static IEnumerable<(bool IsCommand, string Text)> Parts(string text)
