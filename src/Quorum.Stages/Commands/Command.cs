@@ -48,7 +48,7 @@ internal abstract record Command
     public virtual string? DeploysAs => null;
 
     /// <summary>Says what this command does about work that an earlier run has left unfinished.</summary>
-    public Meeting Meet(WorkRecord earlier) => AllWorks.Meet(Finish, earlier);
+    public virtual Task<Meeting> MeetAsync(CommandRun run, WorkRecord earlier) => Task.FromResult(AllWorks.Meet(Finish, earlier));
 
     /// <summary>
     /// Says whether there is still something to finish after this failure. The runner asks only when the cluster may

@@ -1,6 +1,4 @@
 using Quorum.Foundation;
-using Quorum.Infra;
-using Quorum.Infra.Config;
 using Quorum.Input.Settings;
 using Quorum.Provisioning.Pinning;
 using Quorum.Settings;
@@ -47,7 +45,7 @@ public static class GivenSettings
 
     /// <summary>Warns of valid values that probably do not do what the team wants.</summary>
     internal static IEnumerable<string> OfTheProfile(QuorumSettings settings) =>
-        settings.Consent.InFiles.Concat(TierOverlap(settings.Infra.Slots)).Concat(SecondLocalFile(settings));
+        settings.Consent.InFiles.Concat(SecondLocalFile(settings));
 
     /// <summary>Returns the values that change no slot, because every node group has its own.</summary>
     internal static IEnumerable<InputProblem> WithoutEffect(QuorumSettings settings, BuildInput input) =>
@@ -82,18 +80,6 @@ public static class GivenSettings
 
         yield return $"{file} is read only with --profile {settings.Profile}, so the local cluster has two configurations. "
             + $"Move its values to {ParameterFile.Common}, or give the file another name and use that profile";
-    }
-
-    private static IEnumerable<string> TierOverlap(IReadOnlyList<SlotSpec> slots)
-    {
-        var inAll = slots.Where(slot => NodeRole.IsInTier(slot.Roles, NodeRole.Data)).ToList();
-        var colder = NodeRole.Tiers.Except([NodeRole.Content, NodeRole.Hot]);
-        var added = colder.Where(tier => slots.Except(inAll).Any(slot => slot.Roles.Contains(tier))).ToList();
-        if (inAll is [] || added is []) yield break;
-
-        var groups = Words.List(inAll.Select(slot => slot.Group).Distinct());
-        yield return $"NodeGroups: the slots of {groups} have the role data, which is in every tier, so they also keep the shards of "
-            + $"{Words.List(added)}. Give them {NodeRole.Hot} and {NodeRole.Content} instead: {Advice.Docs("warm-tier")}";
     }
 
     private static string? TextOf(BuildInput input, string name)

@@ -1,3 +1,4 @@
+using Quorum.Clients.Changes;
 using Quorum.Features.Roll.Back;
 using Quorum.Pipeline;
 using Quorum.Roll;
@@ -23,6 +24,9 @@ internal sealed class TakingBack(CommandRun run, ProvisionedCluster cluster)
     {
         var goal = await GoalAsync(register: true);
         var last = await cluster.Site.Store.ReadRecordAsync(cluster.PresentGoal, run.Cancellation);
+
+        // The next note holds later deployments back. If the runner dies after it, Status must know of the rollback.
+        await run.Work.BeforeAsync(Change.Prepares);
         await run.Context.Deployed.NoteRollbackAsync(last?.RollId, run.Cancellation);
 
         var policy = Policy with { EcsAlone = ecsAlone, AutomaticRollback = false };

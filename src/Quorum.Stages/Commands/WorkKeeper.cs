@@ -82,7 +82,7 @@ internal sealed class WorkKeeper(IReadOnlyList<Command> plan)
         var found = await AwsFailures.OrElse(_ => null, () => run.Context.UnderWay.ReadAsync(run.Cancellation));
         foreach (var earlier in found ?? [])
         {
-            var meeting = command.Meet(earlier);
+            var meeting = await command.MeetAsync(run, earlier);
             if (meeting == Meeting.Waits) throw MustWait(earlier);
             if (meeting == Meeting.Drops)
                 outcome = outcome.With(StageOutcome.Warning, $"would drop the unfinished {earlier}, {earlier.Origin}");
@@ -143,14 +143,17 @@ internal sealed class WorkKeeper(IReadOnlyList<Command> plan)
             Commit = new Checkout(run.Settings.Root).Head(),
         };
 
-        var work = new Work(context.UnderWay, own, await ReadAsync(run), Meet);
+        var found = await ReadAsync(run);
+        var meetings = new Dictionary<WorkRecord, Meeting>();
+        foreach (var earlier in found)
+            meetings[earlier] = (await Task.WhenAll(stages.Select(stage => stage.MeetAsync(run, earlier)))).Max();
+
+        var work = new Work(context.UnderWay, own, found, earlier => meetings[earlier]);
         if (work.Met(Meeting.Waits) is [var first, ..]) throw MustWait(first);
 
         foreach (var earlier in work.Met(Meeting.Resumes))
             run.Output.Say($"This run takes over the unfinished {earlier}, {earlier.Origin}.");
         return work;
-
-        Meeting Meet(WorkRecord earlier) => stages.Max(stage => stage.Meet(earlier));
     }
 
     private static async Task<IReadOnlyList<WorkRecord>> ReadAsync(CommandRun run)

@@ -33,7 +33,7 @@ public sealed class MendAdviceTests
     {
         var command = new RestoreDataCommand("nightly", "books", null, null, null);
 
-        Assert.Equal(drops ? Meeting.Drops : Meeting.Leaves, command.Meet(Unfinished(indices, prefix)));
+        Assert.Equal(drops ? Meeting.Drops : Meeting.Leaves, AllWorks.Meet(command.Finish, Unfinished(indices, prefix)));
     }
 
     private static WorkRecord Unfinished(string indices, string? prefix)

@@ -119,7 +119,7 @@ public sealed class UnderWayTests
             RestoreDataCommand.For(Quorum.Snapshots.RestoreRequest.Read(null, "books", null, null, null)),
         ];
 
-        Assert.DoesNotContain(rescues, rescue => rescue.Meet(Work(earlier)) == Meeting.Waits);
+        Assert.DoesNotContain(rescues, rescue => AllWorks.Meet(rescue.Finish, Work(earlier)) == Meeting.Waits);
     }
 
     [Theory]

@@ -7,6 +7,7 @@ namespace Quorum.Stories.Histories;
 /// <summary>
 /// The law: what only looks, expects what was deployed. From a commit that is not deployed, it prints what it prints
 /// from the deployed one, but says how far main is ahead. Its advice deploys nothing new.
+/// Like every run, it begins with a warning for each consent in its own checkout's files.
 /// </summary>
 public sealed partial class LookLawTests
 {
@@ -32,6 +33,17 @@ public sealed partial class LookLawTests
     [Trait(Tier.Name, Tier.Scheduled)]
     [Trait("Weight", "100")]
     public Task Looks_InEachHistory_ExpectWhatWasDeployed() => Team.PlayAsync<Trouble>(Law, Histories, int.MaxValue, PlayAsync);
+
+    [Theory]
+    [InlineData("allow")]
+    [InlineData("""NodeGroups={"data":{},"cold":{"Roles":"data_cold","Count":1}}""")]
+    [Trait(Tier.Name, Tier.Ci)]
+    public async Task Looks_FromAProfileThatAPlanWarnsOf_ExpectWhatWasDeployed(string history)
+    {
+        await using var lab = await Lab.OpenAsync(Team.Start);
+
+        Assert.True(await PlayAsync(lab, History.Named(history), Trouble.None));
+    }
 
     [Fact]
     [Trait(Tier.Name, Tier.Ci)]
@@ -119,7 +131,13 @@ public sealed partial class LookLawTests
         lab.SwitchTo(commit);
 
         var runs = new List<LabRun>();
-        foreach (var look in Looks) runs.Add(await lab.RunAsync(look));
+        var ofConsent = string.Concat(lab.Settings.Consent.InFiles.Select(warning => $"Warning: {warning}\n"));
+        foreach (var look in Looks)
+        {
+            var run = await lab.RunAsync(look);
+            Require(run.Output.StartsWith(ofConsent, StringComparison.Ordinal), $"{look} does not warn of the consent in a file");
+            runs.Add(run with { Output = run.Output[ofConsent.Length..] });
+        }
         return runs;
     }
 

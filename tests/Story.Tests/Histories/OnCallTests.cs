@@ -4,6 +4,7 @@ using Quorum.Features.Provisioning;
 using Quorum.Infra;
 using Quorum.LocalCloud.Apply;
 using Quorum.LocalCloud.Ssm;
+using Quorum.Testing.Machine;
 
 namespace Quorum.Stories.Histories;
 
@@ -49,6 +50,26 @@ public sealed class OnCallTests : Story
     }
 
     [Fact]
+    public async Task Advice_WhenNoCommitHasTheDeployedFiles_IsADryRunAndThenTheCure()
+    {
+        Lab.Git("switch", "--create", "hotfix");
+        Crew.Retain(days: 365);
+        Lab.Commit("Fix it");
+        await Lab.MustAsync("Deploy");
+        await Crew.PushAsync(() => Crew.AddUser("ada"));
+        await Crew.PushAsync(() => Crew.Retain(days: 365));
+        Crew.Delete("hotfix");
+        await Lab.SendAsync("DELETE", "/_ingest/pipeline/tidy");
+
+        var smoke = await Lab.RunAsync("Smoke");
+
+        Assert.Contains("no branch has that commit", smoke.Output);
+        Assert.Contains("after a look at ./build.sh Deploy --dry-run, ./build.sh Deploy puts it back", smoke.Output);
+        await Lab.MustAsync("Deploy");
+        await Lab.GetAsync("/_ingest/pipeline/tidy");
+    }
+
+    [Fact]
     public async Task ProvisionInfra_WhileAnUpgradeWaitsOnMain_LeavesAdviceThatKeepsTheVersionAndTheDisks()
     {
         var deployed = Crew.Head;
@@ -89,6 +110,32 @@ public sealed class OnCallTests : Story
         await Lab.MustAsync("Deploy --allow rolled-back");
         Assert.NotEqual(good, await DigestAsync());
         Assert.DoesNotContain("rolled back from", (await Lab.MustAsync("Status")).Output);
+    }
+
+    [Fact]
+    public async Task Rollback_KilledBeforeItsFirstRestart_IsShownAsUnfinished()
+    {
+        await KillARollbackAsync();
+
+        var status = (await Lab.RunAsync("Status")).Output;
+
+        Assert.DoesNotContain("were rolled back", status);
+        Assert.Equal("Rollback", PrintedAdvice.First(status)?.Commands[0]);
+    }
+
+    [Fact]
+    public async Task Plan_AfterAKilledRollback_NamesTheRestartsThatFinishIt()
+    {
+        var good = await DigestAsync();
+        await KillARollbackAsync();
+
+        var plan = await Lab.MustAsync("Plan");
+        var deployment = await Lab.MustAsync("Deploy");
+
+        Assert.Matches(@"restart (es-\w1(, )?){3}: to finish the rollback", plan.Output);
+        Assert.Contains("the nodes were rolled back", deployment.Output);
+        Assert.DoesNotMatch("drop(s|ped) the unfinished", deployment.Output);
+        Assert.Equal(good, await DigestAsync());
     }
 
     [Fact]
@@ -198,6 +245,22 @@ public sealed class OnCallTests : Story
 
         foreach (var command in (string[])["Plan", "Plan --since earlier.json"])
             Assert.Matches("Deploy would shorten a retention of [^,]* 365d → 7d, restart", (await Lab.MustAsync(command)).Output);
+    }
+
+    /// <summary>The runner dies when it has noted which deployment it takes back.</summary>
+    private async Task KillARollbackAsync()
+    {
+        await Crew.PushAsync(() => Lab.ConfigureRecovery("70mb"));
+        await Lab.MustAsync("Deploy");
+        var state = await Lab.SaveAsync();
+        await Lab.RestoreAsync(state);
+        var whole = new Runner();
+        await whole.RunAsync(() => Lab.MustAsync("Rollback"));
+        var note = whole.Writes.FindIndex(write => write.Name.EndsWith(RecordName.Deployed, StringComparison.Ordinal));
+
+        await Lab.RestoreAsync(state);
+        await new Runner(diesAt: note, isWritten: true).RunAsync(() => Lab.RunAsync("Rollback"));
+        await Lab.PassAsync(TimeSpan.FromMinutes(20));
     }
 
     private async Task<string> DigestAsync() => Lab.Slots(await Lab.StatusAsync()).Select(slot => slot.Digest).Distinct().Single();

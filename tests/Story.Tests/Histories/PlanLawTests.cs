@@ -17,12 +17,14 @@ public sealed class PlanLawTests
     [Trait(Tier.Name, Tier.Ci)]
     public Task Plan_OfSomeHistories_IsTheDeployment() => PlayAsync(HistoriesInASample);
 
-    [Fact]
-    public async Task Plan_WhenIgnoredTagsAreNoLongerDeclared_IsTheDeployment()
+    [Theory]
+    [InlineData("revert ignoreTags")]
+    [InlineData("backupBucket")]
+    public async Task Plan_OfAnOptionWithAHiddenEffect_IsTheDeployment(string option)
     {
         await using var lab = await Lab.OpenAsync(Edits.Start);
 
-        Assert.Equal([], await new PlanTrial(lab, History.Named("revert ignoreTags")).PlayAsync());
+        Assert.Equal([], await new PlanTrial(lab, History.Named(option)).PlayAsync());
     }
 
     [Theory]

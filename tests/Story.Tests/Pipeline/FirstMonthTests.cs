@@ -42,6 +42,15 @@ public sealed class FirstMonthTests : Story
     }
 
     [Fact]
+    public async Task WarmGroup_BesideTheRoleData_IsWarnedOfByPlanAndDeploy()
+    {
+        Lab.Set("NodeGroups", """{"data":{},"warm":{"Roles":"data_warm","Count":2}}""");
+
+        foreach (var command in (string[])["Plan", "Deploy"])
+            Assert.Contains("they also keep the shards of data_warm", (await Lab.MustAsync(command)).Output);
+    }
+
+    [Fact]
     public async Task Files_OfTheProfileThatIsNamed_ApplyToACopy()
     {
         Lab.AddProfile("prod");

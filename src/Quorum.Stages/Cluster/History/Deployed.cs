@@ -59,6 +59,7 @@ internal sealed record Deployed
     public string? StandingRollback => Rejected switch
     {
         null => null,
+        _ when IsRollingBack => "a rollback of the nodes has begun, and is not finished",
         { Commit: { } from } => $"the nodes were rolled back from {from.Commit}, and stay so until their configuration changes",
         _ => "the nodes were rolled back, and stay so until their configuration changes",
     };

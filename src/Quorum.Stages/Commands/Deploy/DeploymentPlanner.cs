@@ -21,6 +21,7 @@ internal sealed class DeploymentPlanner(StageContext context)
         var kept = await _checkout.KeepAsync(await _checkout.Image.TagAsync(cancellation), facts.Infra, cancellation);
         var effects = EffectsOf(facts);
         string[] goesBack = facts.WayBack is null ? [] : [$"This deployment {RemovalGuard.GoesBack} {facts.WayBack}."];
+        var ofTheProfile = GivenSettings.OfTheProfile(Settings).Concat(TierOverlap.Warnings(Settings.Infra.Slots));
 
         // A refusal ends the guards, so a later one may still need a name.
         var unused = facts is { Slots: not null, Refusal: null } ? Settings.Consent.Unused : [];
@@ -31,7 +32,7 @@ internal sealed class DeploymentPlanner(StageContext context)
             Kibana = facts.Kibana,
             Refusal = facts.Refusal,
             Administrator = _checkout.ForAnAdministrator(facts.Stack?.Steps ?? []),
-            Warnings = [.. goesBack, .. facts.Warnings, .. GivenSettings.OfTheProfile(Settings), .. unused],
+            Warnings = [.. goesBack, .. facts.Warnings, .. ofTheProfile, .. unused],
             Basis = facts.Basis,
         };
     }

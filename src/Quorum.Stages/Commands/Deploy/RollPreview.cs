@@ -1,6 +1,5 @@
 using Amazon.ECR.Model;
 using Quorum.Cluster;
-using Quorum.Cluster.History;
 using Quorum.Commands.Deploy.Consent;
 using Quorum.Features.Provisioning;
 using Quorum.Features.Stacks;
@@ -56,24 +55,31 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
         }
     }
 
+    private static async Task<RollPreview> HeldByAsync(
+        StandingRollback rollback, StageContext context, ProvisionedCluster cluster, CancellationToken cancellation)
+    {
+        var lives = await cluster.Certificates.ReadAsync(cancellation);
+        var renews = lives is { AreNodesDue: true };
+        var present = cluster.Infra.Slots.Select(slot => slot.Name).ToHashSet();
+        var changesSlots = !present.SetEquals(context.Settings.Infra.Slots.Select(slot => slot.Name));
+        var goingBack = await rollback.SlotsLeftAsync(cluster, cancellation);
+
+        var lines = string.Concat((lives?.Planned(rolls: renews) ?? []).Prepend(rollback.Warning).Select(line => $"{line}\n"));
+        var rolls = rollback.IsUnfinished || renews || lives is { IsCaDue: true };
+        return new(lines, rolls, cluster, lives?.Refusal() ?? rollback.Refusal(changesSlots))
+        {
+            Restarts = [.. SlotNote.Each(goingBack, "to finish the rollback"), .. SlotNote.Each(renews ? present : [], ForTheRenewal)],
+            Held = rollback.Warning,
+        };
+    }
+
     private static async Task<RollPreview> OfClusterAsync(
         StageContext context, ProvisionedCluster cluster, PushedImage image, CancellationToken cancellation)
     {
-        var lives = await cluster.Certificates.ReadAsync(cancellation);
-        var content = PartContent.OfNodes(image.Tag, context.Settings.Infra.Slots);
-        if (StandingRollback.Against(content, await context.Deployed.ReadAsync(cancellation), context) is { } rollback)
-        {
-            var renews = lives is { AreNodesDue: true };
-            var present = cluster.Infra.Slots.Select(slot => slot.Name).ToHashSet();
-            var changesSlots = !present.SetEquals(context.Settings.Infra.Slots.Select(slot => slot.Name));
-            var lines = string.Concat((lives?.Planned(rolls: renews) ?? []).Prepend(rollback.Warning).Select(line => $"{line}\n"));
-            return new(lines, renews || lives is { IsCaDue: true }, cluster, lives?.Refusal() ?? rollback.Refusal(changesSlots))
-            {
-                Restarts = [.. SlotNote.Each(renews ? present : [], ForTheRenewal)],
-                Held = rollback.Warning,
-            };
-        }
+        if (await StandingRollback.AgainstCheckoutAsync(image.Tag, context, cancellation) is { } rollback)
+            return await HeldByAsync(rollback, context, cluster, cancellation);
 
+        var lives = await cluster.Certificates.ReadAsync(cancellation);
         var (steps, refusal) = await new ShapeChange(context, cluster).PlanAsync(cancellation);
         refusal ??= lives?.Refusal();
 
@@ -171,6 +177,7 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
         {
             Slots = [.. staying, .. others],
             MastersInParameters = true,
+            Snapshots = context.Settings.Infra.Snapshots,
             LoadBalancerDnsName = context.Settings.Infra.LoadBalancer ? balancer : null,
         };
         var site = new ProvisionedCluster(context, infra).Site;

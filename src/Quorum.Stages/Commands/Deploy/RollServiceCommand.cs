@@ -8,6 +8,7 @@ using Quorum.Commands.Local;
 using Quorum.Elasticsearch;
 using Quorum.Features.Kibana;
 using Quorum.Features.Snapshots;
+using Quorum.Features.UnderWay;
 using Quorum.Features.Verification;
 using Quorum.Foundation;
 using Quorum.Pipeline;
@@ -30,6 +31,18 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
     public override Effect Effect => Effect.ChangesCluster;
 
     public override string DeploysAs => Name;
+
+    /// <summary>A deployment that still has the rejected configuration finishes the rollback. Any other drops it.</summary>
+    public override async Task<Meeting> MeetAsync(CommandRun run, WorkRecord earlier)
+    {
+        if (earlier.Command == Advice.Rollback.Target)
+        {
+            var tag = await run.Image.TagAsync(run.Cancellation);
+            if (await StandingRollback.AgainstCheckoutAsync(tag, run.Context, run.Cancellation) is not null) return Meeting.Resumes;
+        }
+
+        return await base.MeetAsync(run, earlier);
+    }
 
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {
@@ -71,6 +84,7 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
         var after = await RemoveLeavingSlotsAsync(run, cluster);
         outcome = await AfterRollAsync(rolled, DeployKibanaAsync(run, after, image, outcome));
         outcome = await AdviseAsync(run, after, outcome);
+        foreach (var overlap in TierOverlap.Warnings(run.Settings.Infra.Slots)) outcome = outcome.With(StageOutcome.Warning, overlap);
 
         run.Results.Rolled = rolled with { After = after };
         return GoingBack(outcome, wayBack);

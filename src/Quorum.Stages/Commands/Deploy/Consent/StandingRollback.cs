@@ -1,5 +1,6 @@
 using Quorum.Cluster;
 using Quorum.Cluster.History;
+using Quorum.Features.Roll.Back;
 using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Roll;
@@ -15,9 +16,12 @@ internal sealed class StandingRollback
     private const string Name = "rolled-back";
 
     private readonly StageContext _context;
-    private readonly Deployed _deployed;
+    private Deployed _deployed;
 
     private StandingRollback(StageContext context, Deployed deployed) => (_context, _deployed) = (context, deployed);
+
+    /// <summary>The rollback was interrupted or has halted, so the deployment finishes it.</summary>
+    public bool IsUnfinished => _deployed.IsRollingBack;
 
     public string Warning => $"{_deployed.StandingRollback}. To roll it out after all: {Overruling}";
 
@@ -27,6 +31,22 @@ internal sealed class StandingRollback
     /// <returns>Null when the deployment may bring it.</returns>
     public static StandingRollback? Against(string content, Deployed deployed, StageContext context) =>
         deployed.Rejected?.Content == content && !context.Settings.Consent.AllowsThisRun(Name) ? new(context, deployed) : null;
+
+    /// <summary>Asks the same of the checkout's slots, before the stack has them.</summary>
+    /// <param name="tag">The tag of the checkout's image.</param>
+    public static async Task<StandingRollback?> AgainstCheckoutAsync(string tag, StageContext context, CancellationToken cancellation) =>
+        Against(PartContent.OfNodes(tag, context.Settings.Infra.Slots), await context.Deployed.ReadAsync(cancellation), context);
+
+    /// <summary>Returns the slots that the rollback has still to restart.</summary>
+    public async Task<List<string>> SlotsLeftAsync(ProvisionedCluster cluster, CancellationToken cancellation)
+    {
+        if (!IsUnfinished) return [];
+
+        var goal = await new EarlierGoal(cluster.Site, _context.EcsCluster, _context.Settings).ReadAsync(cancellation);
+        var current = await cluster.Site.CurrentAsync(cancellation);
+        var left = goal.Slots.Where(slot => slot.Target is not null && slot.Target != current.GetValueOrDefault(slot.Name));
+        return [.. left.Select(slot => slot.Name)];
+    }
 
     /// <summary>Returns the refusal of a deployment that cannot do without new revisions, or null.</summary>
     /// <param name="changesSlots">Slots would come or go.</param>
@@ -42,7 +62,12 @@ internal sealed class StandingRollback
         var services = (await cluster.Site.Ecs.ReadAsync(cluster.PresentGoal, run.Cancellation)).Slots;
         if (Refusal(LeavingSlots.AreIn(cluster.Infra) || services.Any(slot => !slot.Exists)) is { } refusal) throw refusal;
 
-        if (_deployed.IsRollingBack) return await new TakingBack(run, cluster).RunAsync(stage, ecsAlone: false);
+        if (IsUnfinished)
+        {
+            var finished = await new TakingBack(run, cluster).RunAsync(stage, ecsAlone: false);
+            _deployed = _deployed with { IsRollingBack = false };
+            return finished;
+        }
 
         var tls = await cluster.Secrets.Material.StateAsync(run.Cancellation);
         var revisions = tls is null ? [] : await cluster.Site.WithPresentCertificatesAsync(tls, run.Cancellation);
