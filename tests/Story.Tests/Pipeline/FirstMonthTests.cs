@@ -42,12 +42,11 @@ public sealed class FirstMonthTests : Story
     }
 
     [Fact]
-    public async Task WarmGroup_BesideTheRoleData_IsWarnedOfByPlanAndDeploy()
+    public async Task WarmGroup_BesideTheRoleData_IsWarnedOfByDeployToo()
     {
         Lab.Set("NodeGroups", """{"data":{},"warm":{"Roles":"data_warm","Count":2}}""");
 
-        foreach (var command in (string[])["Plan", "Deploy"])
-            Assert.Contains("they also keep the shards of data_warm", (await Lab.MustAsync(command)).Output);
+        Assert.Contains("they also keep the shards of data_warm", (await Lab.MustAsync("Deploy")).Output);
     }
 
     [Fact]

@@ -1,6 +1,7 @@
 using Quorum.Drills;
 using Quorum.Features.Drills;
 using Quorum.Foundation;
+using Quorum.Pipeline;
 using Quorum.Rollout;
 using Quorum.Secrets;
 using Quorum.Settings;
@@ -42,7 +43,7 @@ internal sealed record DrillCommand(string? DrillKind, string? DrillSlot, bool W
         strikes.Require(kind);
 
         var struck = run.Work.Resumed?.Goal?.Split(' ');
-        var slots = struck ?? ChooseSlots(kind, await cluster.ObserveAsync(run.Cancellation), cluster.PresentGoal);
+        var slots = struck ?? await ChooseSlotsAsync(kind, cluster, run.Cancellation);
         await run.Work.AimAsync(string.Join(' ', slots));
 
         var client = await cluster.ClientAsync(ClusterUse.Deploy, run.Cancellation);
@@ -97,8 +98,10 @@ internal sealed record DrillCommand(string? DrillKind, string? DrillSlot, bool W
     }
 
     /// <summary>Returns the slots to strike. It refuses a strike that the cluster would not survive.</summary>
-    private string[] ChooseSlots(DrillKind kind, Observation seen, Goal goal)
+    private async Task<string[]> ChooseSlotsAsync(DrillKind kind, ProvisionedCluster cluster, CancellationToken cancellation)
     {
+        var goal = cluster.PresentGoal;
+        var seen = await StartingCopies.AwaitAsync(cluster, now => now.Cluster.Health == HealthStatus.Green, cancellation);
         var struck = DrillTarget.Choose(kind, DrillSlot, seen, goal) ?? throw NoSuchSlot(kind, goal);
         var problems = DrillTarget.Problems(seen, goal, struck);
         if (problems.Count == 0) return goal.Names(struck).Split(", ");

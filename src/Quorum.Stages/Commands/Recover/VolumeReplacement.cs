@@ -46,9 +46,9 @@ internal sealed class VolumeReplacement(CommandRun run, ProvisionedCluster clust
     private async Task RequireSafeAsync()
     {
         var present = cluster.PresentGoal;
-        var seen = await cluster.ObserveAsync(run.Cancellation);
-        var nodes = cluster.Site.Elasticsearch(await cluster.ConnectorAsync(ClusterUse.Deploy, run.Cancellation));
         var decision = new WipeDecision(present, slot);
+        var seen = await StartingCopies.AwaitAsync(cluster, decision.IsAllDataElsewhere, run.Cancellation);
+        var nodes = cluster.Site.Elasticsearch(await cluster.ConnectorAsync(ClusterUse.Deploy, run.Cancellation));
         decision.RequireNoMember(seen, await nodes.ClusterOfAsync(present, slot, run.Cancellation));
         if (isConfirmed || decision.WhyItsDataMayBeNeeded(seen) is not { } why) return;
 

@@ -30,6 +30,8 @@ internal sealed record WipeDecision(Goal Present, int Slot)
             throw Refused("it is a working member of the cluster", ShowSlots);
     }
 
+    public bool IsAllDataElsewhere(Observation seen) => WhyItsDataMayBeNeeded(seen) is null;
+
     /// <returns>Null when every shard has a started copy elsewhere.</returns>
     public string? WhyItsDataMayBeNeeded(Observation seen)
     {

@@ -159,11 +159,12 @@ internal sealed record WipeSlotCommand(string? SlotToWipe, bool NewVolume = fals
         ProvisionedCluster cluster, int slot, CancellationToken cancellation)
     {
         var present = cluster.PresentGoal;
-        var seen = await cluster.ObserveAsync(cancellation);
+        var decision = new WipeDecision(present, slot);
+        var seen = await StartingCopies.AwaitAsync(cluster, decision.IsAllDataElsewhere, cancellation);
         var nodes = cluster.Site.Elasticsearch(await cluster.ConnectorAsync(ClusterUse.Deploy, cancellation));
         var belongsTo = await nodes.ClusterOfAsync(present, slot, cancellation);
 
-        new WipeDecision(present, slot).RequireSafe(seen, belongsTo);
+        decision.RequireSafe(seen, belongsTo);
         return seen;
     }
 
