@@ -5,6 +5,7 @@ using Quorum.Aws;
 using Quorum.LocalCloud.Apply;
 using Quorum.LocalCloud.Resources;
 using Quorum.LocalCloud.Ssm;
+using Quorum.Roll;
 
 namespace Quorum.Stories.Interruptions.Ends;
 
@@ -17,8 +18,8 @@ internal sealed partial class AwsFacts(Lab lab, Origin origin, Facts facts)
     /// <summary>The next command acts on these fields of the roll's record. The others only tell how it went.</summary>
     private static readonly string[] RollFields = ["end", "back", "open", "allocation"];
 
-    /// <summary>The number of the revision that each service has.</summary>
-    private readonly Dictionary<string, string> _revisions = [];
+    /// <summary>The revision that each service has, and those that it only restarts. A rollback leads to none of them.</summary>
+    private readonly HashSet<(string Slot, string Number)> _present = [];
 
     public async Task AddAsync(Dictionary<string, string> parameters)
     {
@@ -49,7 +50,7 @@ internal sealed partial class AwsFacts(Lab lab, Origin origin, Facts facts)
         {
             var revisions = $"{previous}".Split('<');
             var goesBack = touched.Contains(slot) || revisions is [_, _];
-            if (goesBack && revisions[0] != _revisions.GetValueOrDefault(slot)) facts.Add($"the way back of {slot}", revisions[0]);
+            if (goesBack && !_present.Contains((slot, revisions[0]))) facts.Add($"the way back of {slot}", revisions[0]);
         }
     }
 
@@ -72,12 +73,26 @@ internal sealed partial class AwsFacts(Lab lab, Origin origin, Facts facts)
 
         foreach (var service in await ecs.ServicesAsync(CancellationToken.None))
         {
-            _revisions[service.ServiceName] = service.TaskDefinition.Split(':')[^1];
+            await AddRestartAsync(ecs, service.ServiceName, service.TaskDefinition);
             var revision = await RevisionAsync(ecs, service.TaskDefinition);
             facts.Add($"service {service.ServiceName}", $"wants {service.DesiredCount} of {revision}");
         }
         foreach (var task in await ecs.TasksAsync([DesiredStatus.RUNNING], CancellationToken.None))
             facts.Add($"task of {task.Group}", await RevisionAsync(ecs, task.TaskDefinitionArn));
+    }
+
+    private async Task AddRestartAsync(EcsClusterReader ecs, string slot, string arn)
+    {
+        var present = (await ecs.DefinitionAsync(arn, CancellationToken.None))!;
+        _present.Add((slot, $"{present.Revision}"));
+        if (TaskDefinitionContent.RestartOf(present) is null) return;
+
+        facts.Add($"the revision of {slot}", "made by Restart");
+        for (var number = 1; number < present.Revision; number++)
+        {
+            var former = await ecs.DefinitionAsync($"{present.Family}:{number}", CancellationToken.None);
+            if (former is not null && TaskDefinitionContent.OnlyRestarts(former, present)) _present.Add((slot, $"{number}"));
+        }
     }
 
     /// <summary>A second run may register a revision again, so its content counts and not its number.</summary>
