@@ -1,4 +1,5 @@
 using Quorum.Commands.Deploy.Consent;
+using Quorum.Features.Provisioning;
 using Quorum.Features.Verification;
 using Quorum.Foundation;
 using Quorum.Pipeline;

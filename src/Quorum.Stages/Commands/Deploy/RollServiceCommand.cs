@@ -7,6 +7,7 @@ using Quorum.Commands.Deploy.Consent;
 using Quorum.Commands.Local;
 using Quorum.Elasticsearch;
 using Quorum.Features.Kibana;
+using Quorum.Features.Provisioning;
 using Quorum.Features.Snapshots;
 using Quorum.Features.UnderWay;
 using Quorum.Features.Verification;

@@ -1,3 +1,4 @@
+using Quorum.Cluster.Overview;
 using Quorum.Drills;
 using Quorum.Features.Drills;
 using Quorum.Foundation;

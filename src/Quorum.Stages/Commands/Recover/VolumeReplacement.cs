@@ -1,5 +1,6 @@
 using Quorum.Clients.Aws;
 using Quorum.Cluster;
+using Quorum.Cluster.Overview;
 using Quorum.Features.Provisioning;
 using Quorum.Foundation;
 using Quorum.Pipeline;

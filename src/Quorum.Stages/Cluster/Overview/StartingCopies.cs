@@ -2,7 +2,7 @@ using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Rollout;
 
-namespace Quorum.Commands;
+namespace Quorum.Cluster.Overview;
 
 /// <summary>A new index has no started copy for a moment. A guard that looked only once would refuse after each rollover.</summary>
 internal static class StartingCopies

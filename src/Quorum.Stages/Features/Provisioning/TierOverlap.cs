@@ -2,7 +2,7 @@ using Quorum.Foundation;
 using Quorum.Infra;
 using Quorum.Infra.Config;
 
-namespace Quorum.Commands.Deploy;
+namespace Quorum.Features.Provisioning;
 
 /// <summary>Finds slots that would keep the shards of a colder tier. It judges the checkout, so Status and Smoke do not ask.</summary>
 internal static class TierOverlap
