@@ -6,6 +6,7 @@ using Quorum.Foundation;
 using Quorum.Provisioning;
 using Quorum.Rollout;
 using Quorum.Stories;
+using Quorum.Stories.Outages;
 using Task = System.Threading.Tasks.Task;
 
 namespace Quorum.Pipeline.Tests;
@@ -17,14 +18,46 @@ public sealed class RunbookTests : Story
 {
     private const string Folder = "docs/runbooks/";
 
+    [Fact]
+    public async Task Zone_WithoutCapacityAndThenGone_EachCommandOfThePageDoesItsPart()
+    {
+        var page = new Page(Folder + "zone-lost.md");
+        await Lab.FillAsync(Lab.Books, Lab.BookCount, replicas: 1);
+
+        new StruckSlot(Lab, "es-c1").Do(Outage.Named("no-capacity").Begin);
+        await Lab.UntilAsync(status => status.Problem?.Name == "no-instance");
+        Assert.Contains("no instance for es-c1", (await RunAsync("Status")).Output);
+
+        Lab.PutOption("fallbackInstanceTypes", "m6a.large,m5.large");
+        await RunAsync("ProvisionInfra");
+        await Lab.UntilAsync(status => status.Health == HealthStatus.Green && Lab.Slot(status, "es-c1").InCluster);
+        Assert.Single(await Lab.InstancesAsync("running"), instance => instance.InstanceType == "m6a.large");
+        await RunAsync("Smoke");
+
+        var slot = new StruckSlot(Lab, "es-c1");
+        slot.Do(Outage.Named("zone-gone").Begin);
+        await Lab.UntilAsync(status => status.Problem?.Name == "no-instance");
+        Lab.PutOption("zoneLetters", "a,b,d");
+        await RunAsync("Deploy");
+        Assert.Equal(["es-a1", "es-b1", "es-d1"], Lab.Slots(await Lab.StatusAsync()).Select(each => each.Name));
+        Assert.Contains(slot.Inventory.Volumes, volume => volume.Id == slot.Volume.Id);
+
+        slot.Do(struck => struck.Inventory.ClosedZones.Clear());
+        await RunAsync("Deploy --allow es-c1-data");
+        Assert.DoesNotContain(slot.Inventory.Volumes, volume => volume.Id == slot.Volume.Id);
+        Assert.Equal(Lab.BookCount, await (await Lab.ClientAsync()).CountAsync(Lab.Books, Lab.Cancellation));
+        Assert.Empty(page.NotRun);
+
+        Task<LabRun> RunAsync(string command) => Lab.MustAsync(page.Take($"./build.sh {command} --profile prod"));
+    }
+
     /// <summary>A slot that nobody reaches: it is seen, it holds a roll, and the roll continues when it is back.</summary>
     [Fact]
     [NeedsProcess("SIGINT", Tier.Scheduled)]
     public async Task ZoneLost_IsSeenAndHoldsARollUntilItIsBack()
     {
         Assert.SkipUnless(ProcessRun.CanInterrupt, "no kill on PATH, or SIGINT is ignored here, as in a shell's background job");
-        var (lost, stuck) = (new Page(Folder + "zone-lost.md"), new Page(Folder + "stuck-roll.md"));
-        lost.Take("./build.sh Status --profile prod");
+        var (lost, stuck) = (new Page(Folder + "zone-lost.md#The zone will come back"), new Page(Folder + "stuck-roll.md"));
         var deploy = stuck.Take("./build.sh Deploy --profile prod");
         Lab.ConfigureRecovery("54mb");
         await Lab.StrikeAsync("es-c1", "cut");
