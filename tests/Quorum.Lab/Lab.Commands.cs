@@ -135,12 +135,14 @@ internal sealed partial class Lab
         var plan = new TargetCommands(input).Of(targets);
         if (CommandRunner.Problems(plan).ToList() is [_, ..] problems) throw new InputException(problems);
 
-        foreach (var warning in GivenSettings.OfTheProfile(SettingsOf(input))) screen.Write($"Warning: {warning}\n");
+        var settings = SettingsOf(input);
+        var warnings = GivenSettings.OfTheProfile(settings).Concat(GivenSettings.OfTheSlots(settings, plan));
+        foreach (var warning in warnings) screen.Write($"Warning: {warning}\n");
 
         var console = Terminal.Create(screen, redirected: true, _ => null);
         var display = new ConsoleDisplay(console, console) { ShowsEverything = true };
         using var interrupt = CancellationTokenSource.CreateLinkedTokenSource(Cancellation, watch.CtrlC);
-        await using var runner = new CommandRunner(SettingsOf(input), watch.Clock ?? Clock, plan, display)
+        await using var runner = new CommandRunner(settings, watch.Clock ?? Clock, plan, display)
         {
             DryRun = input.IsOn("DryRun"),
         };

@@ -34,9 +34,10 @@ internal static class BadInput
     /// <summary>
     /// Warns on the error output, because programs read the output of <c>Status --json</c> and <c>Curl</c>.
     /// </summary>
-    public static void Warn(QuorumSettings settings, BuildInput input)
+    public static void Warn(QuorumSettings settings, BuildInput input, IEnumerable<Command> commands)
     {
-        foreach (var warning in GivenSettings.Warnings(settings)) Console.Error.WriteLine($"Warning: {warning}");
+        var warnings = GivenSettings.Warnings(settings).Concat(GivenSettings.OfTheSlots(settings, commands));
+        foreach (var warning in warnings) Console.Error.WriteLine($"Warning: {warning}");
 
         var github = new GitHubActions(Environment.GetEnvironmentVariable, Console.Error, Redaction.Shared);
         foreach (var unused in GivenSettings.WithoutEffect(settings, input))

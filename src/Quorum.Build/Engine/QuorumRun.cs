@@ -59,7 +59,7 @@ internal sealed class QuorumRun(NukeBuild build, BuildInput input)
             BadInput.CheckAgainst(executionPlan, commands.Where(command => !own.Contains(command.Name)), input);
 
             var settings = GivenSettings.Read(input);
-            BadInput.Warn(settings, input);
+            BadInput.Warn(settings, input, commands);
             if (build is QuorumBuild && !input.Targets.Contains(nameof(QuorumBuild.Update)))
                 new Update(input.Root).Remind(Console.Error);
             if (!input.IsOn(nameof(IClusterParameters.DryRun))) JitProfile.Keep();

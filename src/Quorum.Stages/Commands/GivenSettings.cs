@@ -1,3 +1,5 @@
+using Quorum.Commands;
+using Quorum.Features.Provisioning;
 using Quorum.Foundation;
 using Quorum.Input.Settings;
 using Quorum.Provisioning.Pinning;
@@ -46,6 +48,10 @@ public static class GivenSettings
     /// <summary>Warns of valid values that probably do not do what the team wants.</summary>
     internal static IEnumerable<string> OfTheProfile(QuorumSettings settings) =>
         settings.Consent.InFiles.Concat(SecondLocalFile(settings));
+
+    /// <summary>Warns of the declared slots, in a run that deploys. Other runs must say the same from every commit.</summary>
+    internal static IEnumerable<string> OfTheSlots(QuorumSettings settings, IEnumerable<Command> commands) =>
+        commands.Any(command => command.DeploysAs is not null) ? TierOverlap.Warnings(settings.Infra.Slots) : [];
 
     /// <summary>Returns the values that change no slot, because every node group has its own.</summary>
     internal static IEnumerable<InputProblem> WithoutEffect(QuorumSettings settings, BuildInput input) =>

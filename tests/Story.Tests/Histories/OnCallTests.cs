@@ -138,6 +138,31 @@ public sealed class OnCallTests : Story
         Assert.Equal(good, await DigestAsync());
     }
 
+    /// <param name="interruptAt">Ctrl+C ends the rollback at these words. Null lets it finish.</param>
+    [Theory]
+    [InlineData(null)]
+    [InlineData("back, recovered")]
+    public async Task Renewal_AfterARollback_ReachesEveryNode(string? interruptAt)
+    {
+        var good = await DigestAsync();
+        await Crew.PushAsync(() => Lab.ConfigureRecovery("70mb"));
+        await Lab.MustAsync("Deploy");
+        Assert.Equal(interruptAt is null, (await Lab.RunAsync("Rollback", interruptAt)).Succeeded);
+        await Lab.PassAsync(TimeSpan.FromDays(300));
+        var before = await Lab.TasksAsync();
+
+        await Lab.MustAsync("Deploy");
+
+        var renewed = await Lab.TasksAsync();
+        Assert.Empty(before.Intersect(renewed));
+
+        // The first certificates have expired by now.
+        await Lab.PassAsync(TimeSpan.FromDays(100));
+        await Lab.MustAsync("Deploy");
+        Assert.Equal(renewed, await Lab.TasksAsync());
+        Assert.Equal(good, await DigestAsync());
+    }
+
     [Fact]
     public async Task OldRun_AfterBobHasLeft_DoesNotGiveHisLoginBack()
     {

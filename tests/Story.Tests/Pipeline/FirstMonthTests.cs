@@ -41,12 +41,15 @@ public sealed class FirstMonthTests : Story
         Assert.Contains("must name a file", (await Lab.RunAsync("Plan --elasticsearch-yml ../../.nuke/parameters.json")).Output);
     }
 
-    [Fact]
-    public async Task WarmGroup_BesideTheRoleData_IsWarnedOfByDeployToo()
+    [Theory]
+    [InlineData("Deploy")]
+    [InlineData("Deploy --dry-run")]
+    [InlineData("ProvisionInfra")]
+    public async Task WarmGroup_BesideTheRoleData_IsWarnedOfBeforeTheFirstStage(string command)
     {
         Lab.Set("NodeGroups", """{"data":{},"warm":{"Roles":"data_warm","Count":2}}""");
 
-        Assert.Contains("they also keep the shards of data_warm", (await Lab.MustAsync("Deploy")).Output);
+        Assert.Matches("^Warning: .*they also keep the shards of data_warm", (await Lab.MustAsync(command)).Output);
     }
 
     [Fact]

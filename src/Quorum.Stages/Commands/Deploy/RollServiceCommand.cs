@@ -7,7 +7,6 @@ using Quorum.Commands.Deploy.Consent;
 using Quorum.Commands.Local;
 using Quorum.Elasticsearch;
 using Quorum.Features.Kibana;
-using Quorum.Features.Provisioning;
 using Quorum.Features.Snapshots;
 using Quorum.Features.UnderWay;
 using Quorum.Features.Verification;
@@ -85,7 +84,6 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
         var after = await RemoveLeavingSlotsAsync(run, cluster);
         outcome = await AfterRollAsync(rolled, DeployKibanaAsync(run, after, image, outcome));
         outcome = await AdviseAsync(run, after, outcome);
-        foreach (var overlap in TierOverlap.Warnings(run.Settings.Infra.Slots)) outcome = outcome.With(StageOutcome.Warning, overlap);
 
         run.Results.Rolled = rolled with { After = after };
         return GoingBack(outcome, wayBack);
@@ -179,9 +177,9 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
 
     private async Task<StageRun<RolledCluster>> HoldAsync(CommandRun run, ProvisionedCluster cluster, StandingRollback rollback)
     {
-        var (outcome, rolled) = await rollback.RollAsync(run, cluster, Name);
+        var rolled = await rollback.RollAsync(run, cluster, Name);
         run.Results.Held = await run.Context.DeployedImages.SingleAsync(run.Cancellation);
-        return new(outcome.With(StageOutcome.Warning, rollback.Warning), rolled);
+        return rolled;
     }
 
     /// <param name="content">What the roll brings to the nodes, for the record.</param>

@@ -110,12 +110,14 @@ internal sealed class RollSite(
         () => _definitions.WithActiveRevisionsAsync(goal, register, cancellation));
 
     /// <summary>Slot → a revision that names the present certificates, and is like that of its service in all else.</summary>
-    public Task<Dictionary<string, string>> WithPresentCertificatesAsync(TlsState tls, CancellationToken cancellation) =>
+    /// <param name="renewal">Labels the revisions. Renewed certificates keep their names, so only a new label restarts a slot.</param>
+    public Task<Dictionary<string, string>> WithPresentCertificatesAsync(
+        TlsState tls, CancellationToken cancellation, string? renewal = null) =>
         AwsFailures.Explain("The task definitions could not be registered", "ecs:*TaskDefinition, iam:PassRole", async () =>
     {
         var revisions = new Dictionary<string, string>();
         foreach (var (slot, revision) in await CurrentAsync(cancellation))
-            revisions[slot] = await _definitions.WithCertificatesAsync(revision, new(infra, tls), slot, cancellation);
+            revisions[slot] = await _definitions.WithCertificatesAsync(revision, new(infra, tls), slot, renewal, cancellation);
 
         return revisions;
     });

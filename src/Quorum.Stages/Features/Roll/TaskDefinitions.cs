@@ -63,7 +63,7 @@ public sealed class TaskDefinitions(IAmazonECS ecs, EcsClusterReader cluster)
 
     /// <summary>Returns a revision that names these certificates, and is like the given one in all else.</summary>
     internal async Task<string> WithCertificatesAsync(
-        string revision, TaskSecrets secrets, string slot, CancellationToken cancellation)
+        string revision, TaskSecrets secrets, string slot, string? renewal, CancellationToken cancellation)
     {
         var present = await cluster.FreshDefinitionAsync(revision, cancellation)
             ?? throw new StageException($"{revision} does not exist any more", Advice.Status);
@@ -74,6 +74,7 @@ public sealed class TaskDefinitions(IAmazonECS ecs, EcsClusterReader cluster)
             .Where(pair => TaskSecrets.IsOfACertificate(pair.Key))
             .Select(pair => new Secret { Name = pair.Key, ValueFrom = pair.Value });
         container.Secrets = [.. container.Secrets.Where(secret => !TaskSecrets.IsOfACertificate(secret.Name)), .. certificates];
+        if (renewal is not null) (container.DockerLabels ??= [])[TaskDefinitionSpec.RenewalLabel] = renewal;
 
         return await FindAsync(copy, revision, cancellation) ?? await RegisterAsync(copy, cancellation);
     }

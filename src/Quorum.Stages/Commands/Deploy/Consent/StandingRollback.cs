@@ -16,14 +16,14 @@ internal sealed class StandingRollback
     private const string Name = "rolled-back";
 
     private readonly StageContext _context;
-    private Deployed _deployed;
+    private readonly Deployed _deployed;
 
     private StandingRollback(StageContext context, Deployed deployed) => (_context, _deployed) = (context, deployed);
 
     /// <summary>The rollback was interrupted or has halted, so the deployment finishes it.</summary>
     public bool IsUnfinished => _deployed.IsRollingBack;
 
-    public string Warning => $"{_deployed.StandingRollback}. To roll it out after all: {Overruling}";
+    public string Warning => WarningOf(_deployed);
 
     private Advice Overruling => _context.Settings.Consent.Allowing([Name], Advice.Deploy with { OfThisCheckout = true });
 
@@ -32,7 +32,7 @@ internal sealed class StandingRollback
     public static StandingRollback? Against(string content, Deployed deployed, StageContext context) =>
         deployed.Rejected?.Content == content && !context.Settings.Consent.AllowsThisRun(Name) ? new(context, deployed) : null;
 
-    /// <summary>Asks the same of the checkout's slots, before the stack has them.</summary>
+    /// <summary>Returns the rollback that holds this checkout back, or null. The stack need not have the checkout's slots yet.</summary>
     /// <param name="tag">The tag of the checkout's image.</param>
     public static async Task<StandingRollback?> AgainstCheckoutAsync(string tag, StageContext context, CancellationToken cancellation) =>
         Against(PartContent.OfNodes(tag, context.Settings.Infra.Slots), await context.Deployed.ReadAsync(cancellation), context);
@@ -53,7 +53,7 @@ internal sealed class StandingRollback
     public StageException? Refusal(bool changesSlots) => changesSlots
         ? new(
             $"No slot was added or removed, because {_deployed.StandingRollback}.",
-            $"revert or correct what failed, then {Advice.Again}\nto roll it out after all: {Overruling}")
+            $"revert or correct what failed, then {Advice.Again}\nto deploy the rejected change after all: {Overruling}")
         : null;
 
     /// <summary>Finishes an interrupted rollback, and gives the slots their present revisions with the present certificates.</summary>
@@ -62,15 +62,30 @@ internal sealed class StandingRollback
         var services = (await cluster.Site.Ecs.ReadAsync(cluster.PresentGoal, run.Cancellation)).Slots;
         if (Refusal(LeavingSlots.AreIn(cluster.Infra) || services.Any(slot => !slot.Exists)) is { } refusal) throw refusal;
 
-        if (IsUnfinished)
-        {
-            var finished = await new TakingBack(run, cluster).RunAsync(stage, ecsAlone: false);
-            _deployed = _deployed with { IsRollingBack = false };
-            return finished;
-        }
+        var (outcome, rolled) = await (IsUnfinished ? FinishAsync(run, cluster, stage) : RenewAsync(run, cluster, stage));
+        return new(outcome.With(StageOutcome.Warning, WarningOf(_deployed with { IsRollingBack = false })), rolled);
+    }
 
-        var tls = await cluster.Secrets.Material.StateAsync(run.Cancellation);
-        var revisions = tls is null ? [] : await cluster.Site.WithPresentCertificatesAsync(tls, run.Cancellation);
+    private string WarningOf(Deployed deployed) => $"{deployed.StandingRollback}. To deploy the rejected change after all: {Overruling}";
+
+    private async Task<StageRun<RolledCluster>> FinishAsync(CommandRun run, ProvisionedCluster cluster, string stage)
+    {
+        var finished = await new TakingBack(run, cluster).RunAsync(stage, ecsAlone: false);
+
+        // A slot that went back in an earlier run still has the certificate of that day.
+        if (await cluster.Certificates.ReadAsync(run.Cancellation) is not { AreNodesDue: true }) return finished;
+
+        var (outcome, rolled) = await RenewAsync(run, cluster, stage);
+        return new(outcome.With("Rollback", finished.Outcome.Summary), rolled);
+    }
+
+    private async Task<StageRun<RolledCluster>> RenewAsync(CommandRun run, ProvisionedCluster cluster, string stage)
+    {
+        var lives = await cluster.Certificates.ReadAsync(run.Cancellation);
+        var renewal = lives is { AreNodesDue: true } ? lives.State.Renewal : null;
+        var revisions = lives is null ? [] : await cluster.Site.WithPresentCertificatesAsync(lives.State, run.Cancellation, renewal);
+
+        var services = (await cluster.Site.Ecs.ReadAsync(cluster.PresentGoal, run.Cancellation)).Slots;
         var slots = cluster.PresentGoal.Slots.Zip(services, (slot, service) => slot with
         {
             Target = revisions.GetValueOrDefault(slot.Name, service.TaskDefinition!),
