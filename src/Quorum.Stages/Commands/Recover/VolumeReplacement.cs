@@ -48,7 +48,7 @@ internal sealed class VolumeReplacement(CommandRun run, ProvisionedCluster clust
     {
         var present = cluster.PresentGoal;
         var decision = new WipeDecision(present, slot);
-        var seen = await StartingCopies.AwaitAsync(cluster, decision.IsAllDataElsewhere, run.Cancellation);
+        var seen = await StartingCopies.AwaitAsync(cluster, now => isConfirmed || decision.IsAllDataElsewhere(now), run.Cancellation);
         var nodes = cluster.Site.Elasticsearch(await cluster.ConnectorAsync(ClusterUse.Deploy, run.Cancellation));
         decision.RequireNoMember(seen, await nodes.ClusterOfAsync(present, slot, run.Cancellation));
         if (isConfirmed || decision.WhyItsDataMayBeNeeded(seen) is not { } why) return;

@@ -18,7 +18,7 @@ internal sealed partial class AwsFacts(Lab lab, Origin origin, Facts facts)
     /// <summary>The next command acts on these fields of the roll's record. The others only tell how it went.</summary>
     private static readonly string[] RollFields = ["end", "back", "open", "allocation"];
 
-    /// <summary>The revision that each service has, and those that it only restarts. A rollback leads to none of them.</summary>
+    /// <summary>Each service's revision, and earlier ones that differ from it only by a restart. No rollback leads to them.</summary>
     private readonly HashSet<(string Slot, string Number)> _present = [];
 
     public async Task AddAsync(Dictionary<string, string> parameters)
