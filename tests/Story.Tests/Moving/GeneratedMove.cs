@@ -93,8 +93,8 @@ internal sealed class GeneratedMove
             var health = await _here.GetAsync("/_cluster/health?wait_for_status=green&timeout=30s");
             Require($"{health["status"]}" == "green", "the cluster stays yellow, so no roll could follow");
 
-            bool IsNamed(IGrouping<string, string> alias) => !alias.Any(index => IsOf(part, index))
-                && last.Output.Contains($"{alias.Key} has another write index", StringComparison.Ordinal);
+            bool IsNamed(string alias, IEnumerable<string> moved) => !moved.Any(index => IsOf(part, index))
+                && last.Output.Contains($"{alias} has another write index", StringComparison.Ordinal);
         }
     }
 

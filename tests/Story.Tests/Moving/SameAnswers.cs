@@ -20,9 +20,11 @@ internal sealed class SameAnswers(PlainClient old, PlainClient here, string stem
         (await cluster.GetAsync($"/{stem}*?flat_settings=true&expand_wildcards=all")).AsObject();
 
     /// <summary>Compares the indices that have moved, and each alias that is on one of them.</summary>
-    /// <param name="writesElsewhere">Is true for an alias of an earlier move whose other write index the plan has named.</param>
+    /// <param name="writesElsewhere">
+    /// Takes an alias and its moved indices. It is true for an alias of an earlier move whose other write index the plan has named.
+    /// </param>
     /// <returns>The number of names.</returns>
-    public async Task<int> RequireAsync(Predicate<string> hasMoved, Predicate<IGrouping<string, string>>? writesElsewhere = null)
+    public async Task<int> RequireAsync(Predicate<string> hasMoved, Func<string, IEnumerable<string>, bool>? writesElsewhere = null)
     {
         var theirs = await IndicesAsync(old);
         var ours = await IndicesAsync(here);
@@ -42,13 +44,13 @@ internal sealed class SameAnswers(PlainClient old, PlainClient here, string stem
             RequireSame($"the indices of {alias.Key}", Sorted(alias.Intersect(moved)), Sorted(HoldersIn(ours)[alias.Key]));
             var first = alias.First(moved.Contains);
             if (theirs[first]!["aliases"]![alias.Key]!["filter"] is { } filter)
+            {
                 RequireSame($"the filter of {alias.Key}", Leaves(filter), Leaves(ours[first]!["aliases"]![alias.Key]!["filter"]));
-            else if (writesElsewhere?.Invoke(alias) == true)
-                await RequireSameDocumentsAsync(alias.Key);
-            else if (alias.All(moved.Contains))
-                await RequireSameUseAsync(alias.Key);
-            else
-                await RequireSameTargetAsync(alias.Key, moved.Contains);
+                continue;
+            }
+
+            if (alias.All(moved.Contains)) await RequireSameDocumentsAsync(alias.Key);
+            if (writesElsewhere?.Invoke(alias.Key, alias.Intersect(moved)) != true) await RequireSameTargetAsync(alias.Key, moved.Contains);
         }
 
         return moved.Count + aliases.Count;

@@ -123,6 +123,22 @@ public sealed class TwoClusterTests : IAsyncLifetime
         Assert.Matches("log-000003", await _lab.SendAsync("PUT", "/log/_doc/1", "{}"));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Alias_WhoseWriteIndexStaysBehind_IsNamedIfItTakesWritesHere(bool movesBeforeTheRollover)
+    {
+        await CreateAsync("shop");
+        await Old.SendAsync("PUT", "/log-000001", """{"aliases":{"log":{"is_write_index":true}}}""");
+        if (!movesBeforeTheRollover) await Old.SendAsync("POST", "/log/_rollover");
+        await RoundAsync("--move-last --move-indices log-000001");
+        await Old.SendAsync("POST", "/log/_rollover");
+
+        var next = await RoundAsync("--move-last --move-indices shop");
+
+        Assert.Equal(movesBeforeTheRollover, next.Output.Contains("the alias log has another write index here"));
+    }
+
     [Fact]
     public async Task Index_ThatTheLoginMayNotSee_IsNotTakenForDeleted()
     {

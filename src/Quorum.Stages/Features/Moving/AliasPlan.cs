@@ -88,9 +88,11 @@ internal sealed class AliasPlan
     /// <summary>Either cluster may have changed such an alias on purpose, so it is only named.</summary>
     private bool WritesElsewhere(string alias, List<IndexDescription> there, HashSet<string> here)
     {
-        if (!here.SetEquals(there.Select(index => index.Name)) || !here.All(HasMoved)) return false;
+        if (!here.IsSubsetOf(there.Select(index => index.Name)) || !here.All(HasMoved)) return false;
 
-        return WriterOf(alias, there) != WriterOf(alias, [.. here.Select(index => _plan.Here[index])]);
+        // While its write index stays behind, the alias should refuse writes here.
+        var expected = WriterOf(alias, there) is { } writer && here.Contains(writer) ? writer : null;
+        return expected != WriterOf(alias, [.. here.Select(index => _plan.Here[index])]);
     }
 
     private Obstacle? WhyTaken(string alias, List<string> rivals)
