@@ -18,6 +18,9 @@ internal sealed record RealTrial(string Name, string Promise, Func<Lab, Task<Sig
     /// <summary>The data streams of earlier trials may stay when the cluster is put back.</summary>
     public bool KeepsStreams { get; init; }
 
+    /// <summary>A node must give this warning, because the trial's own indices have something deprecated.</summary>
+    public string? PlantedWarning { get; init; }
+
     /// <summary>Plays a story of a class whose tests have simulated nodes.</summary>
     public static RealTrial Of<T>(string name, string promise, Func<T, Task> story) where T : Story, new() =>
         new(name, promise, async lab =>

@@ -33,7 +33,14 @@ public sealed class TrialTests(SharedCluster cluster, ITestOutputHelper output) 
         var watch = Stopwatch.StartNew();
         var sight = await cluster.PlayAsync(trial);
 
-        Assert.True(deprecations.Warnings is [], $"requests of ours are deprecated: {string.Join("; ", deprecations.Warnings)}");
+        var warnings = deprecations.Warnings.ToList();
+        if (trial.PlantedWarning is { } planted)
+        {
+            var seen = warnings.RemoveAll(warning => warning.Contains(planted, StringComparison.Ordinal));
+            Assert.True(seen > 0, $"no node has warned: {planted}");
+        }
+
+        Assert.True(warnings is [], $"requests of ours are deprecated: {string.Join("; ", warnings)}");
 
         // TestContainers makes its row from this line.
         var saw = trial.BeginsSettled ? $"{sight.Saw} ({origin})" : sight.Saw;

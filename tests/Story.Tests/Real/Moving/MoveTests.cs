@@ -9,10 +9,13 @@ internal static class MoveTests
 {
     private const int Seeds = 10;
 
-    public static readonly IReadOnlyList<RealTrial> Into8 = Sequence("7.17.29", "7.17-8.19", firstSeed: 1000);
+    /// <summary>Some generated indices of 7.17 have a boost. A node of 8.x warns whenever it reads their mapping.</summary>
+    private const string BoostWarning = "Parameter [boost] on field [title] is deprecated and has no effect";
+
+    public static readonly IReadOnlyList<RealTrial> Into8 = Sequence("7.17.29", "7.17-8.19", firstSeed: 1000, BoostWarning);
     public static readonly IReadOnlyList<RealTrial> Into9 = Sequence("8.17.2", "8.17-9.5", firstSeed: 2000);
 
-    private static RealTrial[] Sequence(string from, string pair, int firstSeed) =>
+    private static RealTrial[] Sequence(string from, string pair, int firstSeed, string? plantedWarning = null) =>
     [
         new($"move-deploy-{pair}", "three nodes to move into", DeployAsync),
         Trial($"move-interrupted-{pair}", "Status names an interrupted round, and its command finishes it",
@@ -23,7 +26,8 @@ internal static class MoveTests
             async lab => new(await new MoveCases(lab, "bills").RestoredLaterAsync())),
         Trial($"move-laws-{pair}", "generated moves keep the four laws",
             lab => WithOldNodeAsync(lab, from, async (old, here) =>
-                new(await GeneratedMove.PlayAsync(lab, old, here, Enumerable.Range(firstSeed, Seeds))))),
+                new(await GeneratedMove.PlayAsync(lab, old, here, Enumerable.Range(firstSeed, Seeds)))),
+            plantedWarning),
         Trial($"move-refusals-{pair}", "what cannot come is named, and a write after the last snapshot is found",
             lab => WithOldNodeAsync(lab, from, (old, here) => RefusalsAsync(lab, old, here))),
         Trial($"move-million-{pair}", "a million documents move beside a writer, and each is as it was written",
@@ -36,7 +40,7 @@ internal static class MoveTests
         return new($"three nodes of {lab.Settings.ElasticsearchVersion}");
     }
 
-    private static RealTrial Trial(string name, string promise, Func<Lab, Task<Sight>> play) =>
+    private static RealTrial Trial(string name, string promise, Func<Lab, Task<Sight>> play, string? plantedWarning = null) =>
         new(name, promise, async lab =>
         {
             try
@@ -48,7 +52,10 @@ internal static class MoveTests
                 var folder = Directory.CreateDirectory(Path.Combine(ProcessRun.Repository, "artifacts", "move-in"));
                 await File.WriteAllTextAsync(Path.Combine(folder.FullName, $"{name}.txt"), lab.Printed, CancellationToken.None);
             }
-        });
+        })
+        {
+            PlantedWarning = plantedWarning,
+        };
 
     private static async Task<Sight> WithOldNodeAsync(Lab lab, string version, Func<OldNode, PlainClient, Task<Sight>> play)
     {
