@@ -246,6 +246,17 @@ public sealed class MovePlanTests
         Assert.Matches(expected, Told(Plan("books") with { Old = old, Request = All with { IsLast = isLast } }));
     }
 
+    [Theory]
+    [InlineData("200", "^$", "another index of that name")]
+    [InlineData("2000", "this snapshot lacks it", "this snapshot lacks it")]
+    public void Original_DatedJustAfterASnapshotWithItsName_IsJudgedByItsCopy(string created, string atFirst, string withANamesake)
+    {
+        var plan = Plan("shop") with { Old = Old(new() { [OldState.Created] = created }, Shard), Request = Last };
+
+        Assert.Matches(atFirst, Told(plan));
+        Assert.Matches(withANamesake, Told(With(Moved(plan), OfThisSnapshot)));
+    }
+
     [Fact]
     public void Copy_FromThisSnapshot_MayLagUntilTheLastRoundButNeverBeOfAnotherIndex()
     {

@@ -12,6 +12,9 @@ namespace Quorum.Features.Moving;
 internal sealed record MovePlan(
     MoveRequest Request, string Source, SnapshotContent Snapshot, RestoreSite Site, ILookup<string, ShardFacts> Primaries)
 {
+    /// <summary>Elasticsearch dates a snapshot by a clock that it sets only every 200 ms, and an index by the exact one.</summary>
+    private const long SnapshotClockLagMillis = 1000;
+
     /// <summary>Null without the old cluster's address. A snapshot does not show settings, mappings or aliases.</summary>
     public OldState? Old { get; init; }
 
@@ -103,7 +106,15 @@ internal sealed record MovePlan(
     private bool HasTheSameDocuments(string index) =>
         MarkOf(index)?.Bytes == DetailOf(index).SizeInBytes && MoveProof.AgainstOld(Site.Indices[index], Primaries, Old!) is null;
 
-    private bool IsYounger(IndexDescription original) =>
-        long.TryParse(original.Definition[OldState.Created], CultureInfo.InvariantCulture, out var created)
-        && created > Snapshot.StartTimeInMillis;
+    /// <summary>When the dates are too close to tell, the last round restores the index, and its proof finds a namesake.</summary>
+    private bool IsYounger(IndexDescription original)
+    {
+        if (!long.TryParse(original.Definition[OldState.Created], CultureInfo.InvariantCulture, out var created)) return false;
+
+        var later = created - Snapshot.StartTimeInMillis;
+        if (later <= 0) return false;
+
+        var isLeftToTheProof = later <= SnapshotClockLagMillis && Request.IsLast && Snapshot.Indices.Contains(original.Name);
+        return !isLeftToTheProof;
+    }
 }
