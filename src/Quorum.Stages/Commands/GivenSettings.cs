@@ -49,7 +49,9 @@ public static class GivenSettings
     internal static IEnumerable<string> OfTheProfile(QuorumSettings settings) =>
         settings.Consent.InFiles.Concat(SecondLocalFile(settings));
 
-    /// <summary>Warns of the declared slots, in a run that deploys. Other runs must say the same from every commit.</summary>
+    /// <summary>
+    /// Warns of the checkout's slots, only in a run that deploys. Other commands describe the deployed cluster, whose slots may differ.
+    /// </summary>
     internal static IEnumerable<string> OfTheSlots(QuorumSettings settings, IEnumerable<Command> commands) =>
         commands.Any(command => command.DeploysAs is not null) ? TierOverlap.Warnings(settings.Infra.Slots) : [];
 

@@ -12,7 +12,10 @@ namespace Quorum.Features.Moving;
 internal sealed record MovePlan(
     MoveRequest Request, string Source, SnapshotContent Snapshot, RestoreSite Site, ILookup<string, ShardFacts> Primaries)
 {
-    /// <summary>Elasticsearch dates a snapshot by a clock that it sets only every 200 ms, and an index by the exact one.</summary>
+    /// <summary>
+    /// Elasticsearch dates a snapshot by a clock that it sets only every 200 ms, and an index by the exact one.
+    /// The rest of this second is a margin for a busy node.
+    /// </summary>
     private const long SnapshotClockLagMillis = 1000;
 
     /// <summary>Null without the old cluster's address. A snapshot does not show settings, mappings or aliases.</summary>
@@ -106,7 +109,10 @@ internal sealed record MovePlan(
     private bool HasTheSameDocuments(string index) =>
         MarkOf(index)?.Bytes == DetailOf(index).SizeInBytes && MoveProof.AgainstOld(Site.Indices[index], Primaries, Old!) is null;
 
-    /// <summary>When the dates are too close to tell, the last round restores the index, and its proof finds a namesake.</summary>
+    /// <summary>
+    /// Says whether the index was made after the snapshot. When the dates are too close to tell, the last round restores it.
+    /// The comparison of the copy with the original then shows whether the snapshot held another index of that name.
+    /// </summary>
     private bool IsYounger(IndexDescription original)
     {
         if (!long.TryParse(original.Definition[OldState.Created], CultureInfo.InvariantCulture, out var created)) return false;
