@@ -28,6 +28,7 @@ internal sealed class Conditions(VirtualClock clock)
 
     private readonly Dictionary<Regex, (double Calls, DateTimeOffset At)> _buckets = [];
     private DateTimeOffset _tunnelFreeAt;
+    private int _blankListings;
 
     public bool LimitsRates { get; set; }
 
@@ -36,6 +37,9 @@ internal sealed class Conditions(VirtualClock clock)
 
     /// <summary>The bytes that the way to the nodes carries in a second. Null for no limit.</summary>
     public long? TunnelRate { get; set; }
+
+    /// <summary>How many listings of shards lack their numbers before each whole one. A real one does when a shard relocates.</summary>
+    public int BlankShardListings { get; set; }
 
     /// <summary>How many calls AWS has refused for their rate.</summary>
     public int Throttled { get; private set; }
@@ -67,6 +71,15 @@ internal sealed class Conditions(VirtualClock clock)
             ? """{"__type":"ThrottlingException","message":"Rate exceeded"}"""
             : "<Response><Errors><Error><Code>RequestLimitExceeded</Code><Message>Rate exceeded</Message></Error></Errors></Response>";
         return new(HttpStatusCode.BadRequest) { Content = new StringContent(refusal), RequestMessage = request };
+    }
+
+    public void DropShardNumbers(HttpRequestMessage request)
+    {
+        const string numbers = ",docs,store,seq_no.max";
+        if (!IsOfACommand || !request.RequestUri!.Query.EndsWith(numbers, StringComparison.Ordinal)) return;
+
+        _blankListings = _blankListings < BlankShardListings ? _blankListings + 1 : 0;
+        if (_blankListings > 0) request.RequestUri = new(request.RequestUri.AbsoluteUri[..^numbers.Length]);
     }
 
     public async Task CarryAsync(HttpRequestMessage request, byte[] body, HttpResponseMessage answer, CancellationToken cancellation)

@@ -85,6 +85,7 @@ internal sealed class MemoryNetwork(VirtualClock clock) : IMachine
         var serve = Connect(request.RequestUri!, host, cas);
         if (Conditions.Throttle(request, body) is { } throttled) return throttled;
 
+        Conditions.DropShardNumbers(request);
         var write = Write.Of(request, body);
         if (write is { IsAChange: true, IsRepeated: false }) clock.LastChange = clock.Now;
         if (write is not null && runner?.Sends(write) == false) await Forever();

@@ -22,8 +22,10 @@ public sealed class MoveGuardTests : Story
         Assert.Equal("ours", Assert.Single((await Lab.GetAsync("/shop*,ours")).AsObject()).Key);
     }
 
-    [Fact]
-    public async Task Copy_ThatMayHoldWritesOfItsOwn_CanOnlyBeKept()
+    [Theory]
+    [InlineData(0)]
+    [InlineData(2)]
+    public async Task Copy_ThatMayHoldWritesOfItsOwn_CanOnlyBeKept(int blankListings)
     {
         var move = new MoveCases(Lab, "shop");
         await move.BeginAsync();
@@ -32,12 +34,24 @@ public sealed class MoveGuardTests : Story
 
         await Lab.SendAsync("PUT", "/shop/_doc/here?refresh=true", "{}");
         await Lab.SendAsync("PUT", "/shop/_block/write");
+        Lab.Conditions.BlankShardListings = blankListings;
         await MoveCases.RefusedAsync(Lab, $"{Delete} {Confirmed}", "writes that only this cluster has");
         await MoveCases.RefusedAsync(Lab, move.Round(2), "Nothing was restored", "it was written to here");
 
         await Lab.MustAsync($"MoveIn --move-give-up keep {Confirmed}");
         await Lab.SendAsync("PUT", "/shop/_doc/later?refresh=true", "{}");
         Assert.Equal(5, (int)(await Lab.GetAsync("/shop/_count"))["count"]!);
+    }
+
+    [Fact]
+    public async Task Copy_WhoseShardsTellNoWrites_IsNeitherDeletedNorReplaced()
+    {
+        var move = new MoveCases(Lab, "shop");
+        await move.BeginAsync();
+        Lab.Conditions.BlankShardListings = int.MaxValue;
+
+        await MoveCases.RefusedAsync(Lab, $"{Delete} {Confirmed}", "writes that only this cluster has");
+        await MoveCases.RefusedAsync(Lab, move.Round(2), "a shard of it does not answer here");
     }
 
     [Fact]
@@ -72,10 +86,13 @@ public sealed class MoveGuardTests : Story
         }
     }
 
-    [Fact]
-    public async Task LastRound_WhileTheOldClusterGoesOn_EndsTheMoveOnlyWhenNothingChosenDiffers()
+    [Theory]
+    [InlineData(0)]
+    [InlineData(2)]
+    public async Task LastRound_WhileTheOldClusterGoesOn_EndsTheMoveOnlyWhenNothingChosenDiffers(int blankListings)
     {
         await using var old = await OldLab.BesideAsync(Lab);
+        Lab.Conditions.BlankShardListings = blankListings;
         var move = $"MoveIn --move-from {await old.AddRepositoryAsync("backups")} --move-old-cluster {old.Address} --move-indices shop-*";
         await Lab.SendAsync("PUT", "/ours", """{"aliases":{"mine":{}}}""");
         await old.Client.SendAsync("PUT", "/shop-1", """{"settings":{"number_of_replicas":0},"aliases":{"shop":{}}}""");

@@ -10,7 +10,10 @@ internal sealed record ShardFacts(
     string Prirep,
     [property: JsonPropertyName("docs")] long? Documents = null,
     [property: JsonPropertyName("store")] long? Bytes = null,
-    [property: JsonPropertyName("seq_no.max")] long? LastWrite = null);
+    [property: JsonPropertyName("seq_no.max")] long? LastWrite = null)
+{
+    public bool IsBlank => LastWrite is null;
+}
 
 /// <summary>Where a copy got its files. Elasticsearch forgets it when the copy moves or restarts.</summary>
 /// <param name="BytesTotal">The size of all its files, including those that the node had already.</param>

@@ -57,8 +57,12 @@ internal sealed class GivingUp(CommandRun run, ElasticsearchClient client, MoveR
             $"Nothing was deleted, because {RestoreSelection.Listed(used)} may hold writes that only this cluster has.",
             $"keep it: {OpenMove.Keeping(used)}, then {Advice.Again}");
 
-        bool MayHaveWrites(IndexSettings copy) =>
-            !copy.IsOn(MoveMark.Block) || MoveMark.Of(copy)!.ShowsLaterWrites(MoveMark.WritesOf(primaries[copy.Name]));
+        bool MayHaveWrites(IndexSettings copy)
+        {
+            var mark = MoveMark.Of(copy)!;
+            var writes = MoveMark.WritesOf(primaries[copy.Name]);
+            return !copy.IsOn(MoveMark.Block) || mark.ShowsLaterWrites(writes) || mark.MayHideWrites(copy, writes);
+        }
     }
 
     private async Task<StageOutcome> DeleteAsync(OpenMove move)

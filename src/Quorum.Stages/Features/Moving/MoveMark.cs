@@ -52,6 +52,9 @@ internal sealed record MoveMark(string Source, long Taken, bool HasAliases, long
 
     public bool ShowsLaterWrites(long? writes) => writes is not null && Writes is not null && writes != Writes;
 
+    /// <summary>The copy has arrived whole and is open, but a primary does not say whether it was written to since.</summary>
+    public bool MayHideWrites(IndexSettings copy, long? writes) => writes is null && Writes is not null && !copy.IsClosed;
+
     public override string ToString() =>
         $"{Source}_{Taken}_{(HasAliases ? "aliases" : "plain")}_{Writes}_{Bytes}{(StaysReadOnly ? $"_{ReadOnly}" : "")}";
 

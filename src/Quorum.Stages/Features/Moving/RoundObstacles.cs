@@ -53,7 +53,7 @@ internal sealed class RoundObstacles(MovePlan plan)
             return new(index, "it was written to here, and a round would undo that", delete);
         if (!here.IsOn(MoveMark.Block))
             return new(index, "its write block was lifted here", mark.Writes is null ? delete : BlockAgain(index));
-        if (writes is null && mark.Writes is not null && !here.IsClosed)
+        if (mark.MayHideWrites(here, writes))
             return new(index, "a shard of it does not answer here", $"see {Advice.Status}; or, {delete}");
 
         return mark.Taken > plan.Snapshot.StartTimeInMillis

@@ -1,11 +1,14 @@
 using System.Text.Json.Nodes;
 using Quorum.Clients.Elasticsearch;
+using Quorum.Foundation;
 
 namespace Quorum.Elasticsearch;
 
 // This part brings indices in from another cluster.
 public sealed partial class ElasticsearchClient
 {
+    private static readonly TimeSpan ShardNumbersLimit = TimeSpan.FromSeconds(10);
+
     /// <param name="names">Null means every index whose name does not begin with a dot, outside data streams.</param>
     internal async Task<Dictionary<string, IndexDescription>> DescribeIndicesAsync(
         IEnumerable<string>? names, CancellationToken cancellation)
@@ -22,21 +25,26 @@ public sealed partial class ElasticsearchClient
         static JsonObject Part(JsonNode index, string part) => index[part] as JsonObject ?? [];
     }
 
-    /// <summary>Returns the primaries of every index, in the order of their numbers.</summary>
-    /// <param name="needed">The indices whose numbers are needed. 7.17 tells those of a hidden index only when it is named.</param>
+    /// <summary>
+    /// Returns the primaries of every index, in the order of their numbers. Elasticsearch lists a copy without its numbers while
+    /// its node and the master disagree on its state, as at each end of a relocation. Further listings fill such gaps.
+    /// </summary>
+    /// <param name="needed">The indices whose numbers are needed.</param>
     internal async Task<ILookup<string, ShardFacts>> PrimaryFactsAsync(IEnumerable<IndexSettings> needed, CancellationToken cancellation)
     {
-        const string query = "?format=json&bytes=b&h=index,shard,prirep,docs,store,seq_no.max";
-        var hidden = needed.Where(index => index.IsOn("index.hidden") && !index.IsClosed).Select(index => index.Name);
-        var all = await GetAsync<List<ShardFacts>>($"/_cat/shards{query}", cancellation);
-        var silent = all.Where(copy => copy is { Prirep: "p", LastWrite: null }).Select(copy => copy.Index);
-        var named = await RowsOfAsync<ShardFacts>("/_cat/shards", hidden.Intersect(silent), query, cancellation);
+        var open = needed.Where(index => !index.IsClosed).ToDictionary(index => index.Name);
+        var pauses = Wait.Growing(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(2));
+        var wait = new Wait("the shards' numbers", ShardNumbersLimit, pauses, Clock);
+        List<ShardFacts> primaries = [];
+        await foreach (var _ in wait.LooksAsync(cancellation))
+        {
+            var earlier = primaries.ToDictionary(copy => (copy.Index, copy.Shard));
+            var listed = await ListPrimariesAsync(open.Values, cancellation);
+            primaries = [.. listed.Select(copy => copy.IsBlank ? earlier.GetValueOrDefault((copy.Index, copy.Shard), copy) : copy)];
+            if (!primaries.Exists(copy => copy.IsBlank && open.ContainsKey(copy.Index))) break;
+        }
 
-        return named.Concat(all)
-            .Where(copy => copy.Prirep == "p")
-            .DistinctBy(copy => (copy.Index, copy.Shard))
-            .OrderBy(copy => copy.Shard)
-            .ToLookup(copy => copy.Index);
+        return primaries.OrderBy(copy => copy.Shard).ToLookup(copy => copy.Index);
     }
 
     /// <summary>Returns those copies of the indices that came from a snapshot.</summary>
@@ -52,6 +60,18 @@ public sealed partial class ElasticsearchClient
     {
         var body = new JsonObject { ["actions"] = new JsonArray([.. actions.Select(action => action.DeepClone())]) };
         return ChangeAsync(HttpMethod.Post, "/_aliases", body, cancellation);
+    }
+
+    /// <summary>7.17 tells the numbers of a hidden index only when it is named.</summary>
+    private async Task<IEnumerable<ShardFacts>> ListPrimariesAsync(IEnumerable<IndexSettings> needed, CancellationToken cancellation)
+    {
+        const string query = "?format=json&bytes=b&h=index,shard,prirep,docs,store,seq_no.max";
+        var hidden = needed.Where(index => index.IsOn("index.hidden")).Select(index => index.Name);
+        var all = await GetAsync<List<ShardFacts>>($"/_cat/shards{query}", cancellation);
+        var blank = all.Where(copy => copy is { Prirep: "p", IsBlank: true }).Select(copy => copy.Index);
+        var named = await RowsOfAsync<ShardFacts>("/_cat/shards", hidden.Intersect(blank), query, cancellation);
+
+        return named.Concat(all).Where(copy => copy.Prirep == "p").DistinctBy(copy => (copy.Index, copy.Shard));
     }
 
     private async Task<IEnumerable<T>> RowsOfAsync<T>(
