@@ -7,6 +7,9 @@ public sealed class VotingScenario(INodeController nodes) : NodeScenario(nodes)
 
     protected override async Task PlayAsync()
     {
+        // A cluster that has just formed can count a node less for a moment, so its health is read once the voters have settled.
+        await VotersAsync(5);
+        await GreenAsync();
         Say("five formed", $"{await HealthAsync()}, voters {await VotersAsync(5)}");
         await CountAsync("es-b2", 4, "one stopped", voters: 3);
         await CountAsync("es-a2", 3, "two stopped", voters: 3);
