@@ -62,6 +62,7 @@ internal static class AllTrials
             TunnelTests.Roll,
             ClusterFolderTests.Applied,
             VerdictTests.SameAsTheNode,
+            MappingPageTrial.Trial,
             ApplicationTests.Samples,
             .. ApiKeyTests.Trials,
             .. RoleTests.All,
