@@ -33,6 +33,7 @@ public sealed class ReleasedUpdateTests : IDisposable
     [InlineData("5d55f744", "1.1.0")]
     [InlineData("7851ba21", "1.2.0")]
     [InlineData("e2a0136c", "1.2.0")]
+    [InlineData("24e674f2", "1.3.0")]
     public void Repository_OfARelease_GetsTodaysWorkflowsAndEachStepOnce(string release, string version)
     {
         var update = Unpacked(release);
@@ -43,7 +44,9 @@ public sealed class ReleasedUpdateTests : IDisposable
         var releases = Regex.Matches(Changelog.Packaged.Text, @"(?m)(?<=^## )[0-9.]+").Select(heading => heading.Value);
         var fromTheFirstCommand = outcome.Next.SkipWhile(step => !step.Contains(": Run ./build.sh", StringComparison.Ordinal));
         Assert.Equal(releases.Where(each => Version.Parse(each) > Version.Parse(version)).Reverse(), ReleasesIn(fromTheFirstCommand));
-        Assert.Contains(outcome.Next.Except(fromTheFirstCommand), step => step.Contains("AWSServiceRoleForAutoScaling"));
+        var firstSteps = outcome.Next.Except(fromTheFirstCommand).ToList();
+        Assert.Equal(Version.Parse(version) < new Version(1, 3), firstSteps.Exists(step => step.Contains("AWSServiceRoleForAutoScaling")));
+        Assert.Contains(firstSteps, step => step.Contains("fallbackInstanceTypes"));
         Assert.Empty(outcome.Facts);
         Assert.Empty(update.Run(dryRun: false).Next);
     }
