@@ -28,6 +28,7 @@ public static class Areas
         Ec2.ScheduledEvents.Map(app, world, operations);
         Ec2.AutoScalingArea.Map(world, operations);
         Apply.LookupArea.Map(world, operations);
+        Apply.GroupArea.Map(world, operations);
         Apply.BucketArea.Map(world, operations);
         Oci.RegistryArea.Map(app, world);
         Ecr.EcrArea.Map(app, world, operations);

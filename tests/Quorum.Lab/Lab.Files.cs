@@ -32,11 +32,12 @@ internal sealed partial class Lab
     }
 
     /// <summary>Sets one of the infrastructure's options, and keeps the others.</summary>
-    public void PutOption(string key, string value)
+    /// <param name="value">Null removes the option.</param>
+    public void PutOption(string key, string? value)
     {
         var present = $"{JsonNode.Parse(File.ReadAllText(At(ParameterFile)))!["InfraOptions"]}";
         var others = present.Split(';', StringSplitOptions.RemoveEmptyEntries).Where(pair => pair.Split('=')[0] != key);
-        Set("InfraOptions", string.Join(';', others.Append($"{key}={value}")));
+        Set("InfraOptions", string.Join(';', value is null ? others : others.Append($"{key}={value}")));
     }
 
     /// <summary>Makes the edits that a page shows. What it shows of any profile is merged into the lab's own.</summary>

@@ -49,6 +49,8 @@ public sealed record GraphResource(string Type, string Name, string Urn, JsonObj
 {
     public const string SlotTag = "quorum:slot", ClusterTag = "quorum:cluster";
 
+    internal const string ShareInput = "onDemandPercentageAboveBaseCapacity", TargetGroupsInput = "targetGroupArns";
+
     /// <summary>The account keeps this and <see cref="Protect"/> only so that a lost stack can be read back from it.</summary>
     public IReadOnlyList<string> Dependencies { get; init; } = [];
 
@@ -76,6 +78,20 @@ public sealed record GraphResource(string Type, string Name, string Urn, JsonObj
 
     /// <summary>The instance types that an Auto Scaling group tries in turn; null when it takes its template's.</summary>
     internal string[]? Types => (MixedTemplate?["overrides"] as JsonArray)?.Select(each => $"{each!["instanceType"]}").ToArray();
+
+    /// <summary>The On-Demand percentage of a mixed policy. The provider sends 0 when a distribution leaves it out.</summary>
+    internal int? OnDemandShare => Inputs["mixedInstancesPolicy"] switch
+    {
+        null => null,
+        var policy when policy["instancesDistribution"] is { } distribution => (int?)(double?)distribution[ShareInput] ?? 0,
+        _ => 100,
+    };
+
+    /// <summary>The ARNs of the target groups that are attached to an Auto Scaling group.</summary>
+    internal IEnumerable<string> TargetGroups => (Inputs[TargetGroupsInput] as JsonArray ?? []).Select(arn => $"{arn}");
+
+    internal bool IsTargetGroup(string arn) =>
+        Type == ResourceTypes.Targets && arn.Contains($":targetgroup/{AwsName}/", StringComparison.Ordinal);
 
     private JsonNode? MixedTemplate => Inputs["mixedInstancesPolicy"]?["launchTemplate"];
 

@@ -37,6 +37,10 @@ internal sealed class Provider(World world, ResourceStore store)
         Require(resource, Rules.AgainstMaking(resource));
         if (resource.Custom && store.Find(resource.Urn) is null) throw new RefusedException($"NotFound: {resource.AwsName} does not exist");
 
+        // The provider detaches nothing when the list is left out. Only an empty list does that.
+        if (store.Find(resource.Urn)?.Inputs[GraphResource.TargetGroupsInput] is { } attached)
+            resource.Inputs[GraphResource.TargetGroupsInput] ??= attached.DeepClone();
+
         Put(resource);
     }
 

@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using Quorum.LocalCloud.Balancer;
 using Quorum.LocalCloud.CloudWatch;
 using Quorum.LocalCloud.Containers;
@@ -111,8 +110,19 @@ internal sealed class ResourceEffects(World world, Inventory inventory, Graph gr
                 world.Get<NetworkBalancers>().Arrange();
                 break;
         }
+        if (type is ResourceTypes.Targets) CheckTargetGroups();
         if (type is ResourceTypes.Zone or ResourceTypes.Volume or ResourceTypes.Template) inventory.Changed();
     }
+
+    private void CheckTargetGroups()
+    {
+        foreach (var group in graph.OfType(ResourceTypes.Group))
+            if (inventory.Groups.TryGetValue(KeyOf(group), out var known))
+                inventory.Groups[KeyOf(group)] = known with { LacksTargetGroup = LacksTargetGroup(group) };
+    }
+
+    private bool LacksTargetGroup(GraphResource group) =>
+        !group.TargetGroups.All(arn => graph.Resources.Any(resource => resource.IsTargetGroup(arn)));
 
     /// <summary>Null unless there is the whole of it: balancer, listener, target group.</summary>
     private InventoryBalancer? Balancer(Graph stack)
@@ -126,7 +136,7 @@ internal sealed class ResourceEffects(World world, Inventory inventory, Graph gr
         return new(
             listener.Number("port")!.Value, port, targets.HealthCheck("port") ?? port,
             targets.HealthCheck("interval") ?? usualSeconds, targets.HealthCheck("unhealthyThreshold") ?? usualThreshold,
-            [.. groups.Where(group => group.Inputs["targetGroupArns"] is JsonArray { Count: > 0 }).Select(KeyOf)]);
+            [.. groups.Where(group => group.TargetGroups.Any(targets.IsTargetGroup)).Select(KeyOf)]);
 
         static bool IsOfNetwork(GraphResource part) => part.Text("protocol") is not ("HTTP" or "HTTPS");
     }
@@ -205,6 +215,8 @@ internal sealed class ResourceEffects(World world, Inventory inventory, Graph gr
             Subnets = new(graph.SubnetsOf(group).ToDictionary(
                 subnet => IdOf("subnet", subnet!), subnet => subnet!.Text("availabilityZone")!)),
             Types = group.Types,
+            OnDemandShare = group.OnDemandShare,
+            LacksTargetGroup = LacksTargetGroup(group),
             IsEmpty = group.Number("desiredCapacity") == 0,
         };
         var instance = inventory.InstanceOf(key);
@@ -224,9 +236,12 @@ internal sealed class ResourceEffects(World world, Inventory inventory, Graph gr
             instance = slot.Length > 0
                 ? Instance(group, subnet, slot, clusterName, inventory.AddressOf(key), template)
                 : Instance(group, subnet, "", "", notReachable, template);
-            instance = instance with { Type = type };
+            instance = instance with { Type = type, IsSpot = inventory.Groups[key].LaunchesSpot };
             inventory.Instances.Add(instance);
         }
+
+        GroupInstances.MatchPurchaseOption(world, inventory, instance);
+
         // a changed template does not affect running instances: the group uses it for the next one
         if (slot.Length > 0) GroupInstances.Register(world, inventory, _ecs.CreateCluster(clusterName), instance);
     }

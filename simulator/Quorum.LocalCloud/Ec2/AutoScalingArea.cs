@@ -15,9 +15,15 @@ internal static class AutoScalingArea
 
     public static void Map(World world, AwsOperations operations)
     {
-        operations.AddService(AwsXml.AutoScaling, "autoscaling", request => [new($"autoscaling:{request.Operation}", Right.Any)]);
+        operations.AddService(AwsXml.AutoScaling, "autoscaling", request => [new($"autoscaling:{request.Operation}", ResourceOf(request))]);
         operations.Add(AwsXml.AutoScaling, "DescribeScalingActivities", request => Describe(world, request));
     }
+
+    /// <summary>The calls that only describe have no resource level.</summary>
+    private static string ResourceOf(AwsRequest request) => request.Operation.StartsWith("Describe", StringComparison.Ordinal)
+        ? Right.Any
+        : $"arn:aws:autoscaling:{request.Region}:{World.Account}:autoScalingGroup:{Guid.Empty}"
+            + $":autoScalingGroupName/{request.Text("AutoScalingGroupName")}";
 
     private static object Describe(World world, AwsRequest request)
     {
@@ -62,8 +68,10 @@ internal static class AutoScalingArea
         if (!group.IsEmpty && !GroupInstances.CanLaunch(world, inventory, group))
         {
             var type = inventory.Templates.Find(template => template.Id == group.TemplateId)?.Latest.Type;
-            var reason = $"We currently do not have sufficient {type} capacity in the Availability Zone you requested "
-                + $"({group.Subnets.Values.First()}). Launching EC2 instance failed.";
+            var reason = group.LacksTargetGroup
+                ? "One or more target groups not found. Validating load balancer configuration failed."
+                : $"We currently do not have sufficient {type} capacity in the Availability Zone you requested "
+                    + $"({group.Subnets.Values.First()}). Launching EC2 instance failed.";
             return new("Failed", $"Launching a new EC2 instance.  Status Reason: {reason}", now, reason);
         }
 

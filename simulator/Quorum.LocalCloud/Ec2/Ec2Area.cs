@@ -12,6 +12,7 @@ internal static class Ec2Area
 
     private static readonly object
         RunningState = new { code = 16, name = InventoryInstance.Running }, ShuttingDown = new { code = 32, name = "shutting-down" },
+        PendingState = new { code = 0, name = InventoryInstance.Pending },
         TerminatedState = new { code = 48, name = InventoryInstance.Terminated };
 
     public static void Map(World world, AwsOperations operations)
@@ -119,7 +120,13 @@ internal static class Ec2Area
     {
         instanceId = i.Id,
         imageId = i.ImageId,
-        instanceState = i.Runs ? RunningState : TerminatedState,
+        instanceState = i.State switch
+        {
+            InventoryInstance.Pending => PendingState,
+            InventoryInstance.Running => RunningState,
+            _ => TerminatedState,
+        },
+        instanceLifecycle = i.IsSpot ? "spot" : null,
         privateDnsName = $"ip-{i.Address.Replace('.', '-')}.internal",
         instanceType = i.Type,
         launchTime = Iso(i.LaunchedAt),

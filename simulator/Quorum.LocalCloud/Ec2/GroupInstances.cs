@@ -12,17 +12,43 @@ internal static class GroupInstances
 {
     private static readonly TimeSpan GroupReplaces = TimeSpan.FromSeconds(3);
 
+    /// <summary>How long both instances exist while a group changes its purchase option.</summary>
+    private static readonly TimeSpan Overlap = TimeSpan.FromMinutes(2);
+
     /// <summary>After a start of this process, or when a zone opens again: replaces instances that ended and have no successor.</summary>
     public static void GoOn(World world, Inventory inventory)
     {
         foreach (var ofGroup in inventory.Instances.GroupBy(instance => instance.Group))
             if (!ofGroup.Any(instance => instance.Runs)) ReplaceLater(world, inventory, ofGroup.Last());
+        foreach (var instance in inventory.Instances.FindAll(each => each.Runs)) MatchPurchaseOption(world, inventory, instance);
+    }
+
+    /// <summary>
+    /// Replaces an instance whose purchase option is no longer its group's. Auto Scaling launches the successor first, and then
+    /// terminates the instance, whatever runs on it. The successor stays pending until then, because it cannot get the volume.
+    /// </summary>
+    public static void MatchPurchaseOption(World world, Inventory inventory, InventoryInstance instance)
+    {
+        if (!inventory.Groups.TryGetValue(instance.Group, out var group) || group.LaunchesSpot == instance.IsSpot) return;
+
+        if (PendingOf(inventory, instance.Group) is null)
+        {
+            if (SuccessorOf(world, inventory, group, instance) is not { } successor) return;
+
+            inventory.Instances.Add(successor);
+            inventory.Changed();
+        }
+
+        world.Queue.After(Overlap, () =>
+        {
+            if (inventory.Instances.Find(each => each.Id == instance.Id) is { } former) Terminate(world, inventory, former);
+        });
     }
 
     /// <summary>The instance ends at once, and its group replaces it. A slot's next instance gets the slot's volume.</summary>
     public static void Terminate(World world, Inventory inventory, InventoryInstance instance)
     {
-        if (!instance.Runs) return;
+        if (instance.State == InventoryInstance.Terminated) return;
         inventory.Instances[inventory.Instances.IndexOf(instance)] = instance with { State = InventoryInstance.Terminated };
         inventory.Changed();
         End(world, instance);
@@ -44,27 +70,40 @@ internal static class GroupInstances
     private static void ReplaceLater(World world, Inventory inventory, InventoryInstance ended) => world.Queue.After(GroupReplaces, () =>
     {
         if (!inventory.Groups.TryGetValue(ended.Group, out var group) || inventory.InstanceOf(ended.Group) is not null) return;
+        var cluster = world.Get<EcsModel>().FindCluster(ended.Cluster);
+        if (cluster is null && ended.Slot.Length > 0) return;
+        if ((PendingOf(inventory, ended.Group) ?? SuccessorOf(world, inventory, group, ended)) is not { } pending) return;
+
+        var next = pending with { State = InventoryInstance.Running };
+        inventory.Instances.Remove(pending);
+        inventory.Instances.Add(next);
+        inventory.Changed();
+        if (next.Slot.Length > 0) Register(world, inventory, cluster!, next);
+        MatchPurchaseOption(world, inventory, next);
+    });
+
+    private static InventoryInstance? PendingOf(Inventory inventory, string group) =>
+        inventory.Instances.Find(instance => instance.Group == group && instance.State == InventoryInstance.Pending);
+
+    /// <returns>Null when the group cannot launch an instance now.</returns>
+    private static InventoryInstance? SuccessorOf(World world, Inventory inventory, GroupTemplate group, InventoryInstance ended)
+    {
         var (subnet, zone) = inventory.ClosedZones.Contains(ended.Zone)
             ? group.Subnets.FirstOrDefault(each => !inventory.ClosedZones.Contains(each.Value))
             : new(ended.SubnetId, ended.Zone);
-        var cluster = world.Get<EcsModel>().FindCluster(ended.Cluster);
-        if (subnet is null || (cluster is null && ended.Slot.Length > 0)) return;
+        if (subnet is null) return null;
         var version = inventory.Templates.Find(template => template.Id == group.TemplateId)!.Versions.Find(v => v.Number == group.Version)!;
         var next = ended with
         {
             Id = inventory.NewId("i"),
             LaunchedAt = world.UtcNow,
-            State = InventoryInstance.Running,
+            State = InventoryInstance.Pending,
+            IsSpot = group.LaunchesSpot,
             SubnetId = subnet,
             Zone = zone,
         };
-        if (TypeFor(world, group, version, zone) is not { } type) return;
-
-        next = next.From(group.TemplateId, version) with { Type = type };
-        inventory.Instances.Add(next);
-        inventory.Changed();
-        if (next.Slot.Length > 0) Register(world, inventory, cluster!, next);
-    });
+        return TypeFor(world, group, version, zone) is { } type ? next.From(group.TemplateId, version) with { Type = type } : null;
+    }
 
     public static bool CanLaunch(World world, Inventory inventory, GroupTemplate group) =>
         inventory.Templates.Find(template => template.Id == group.TemplateId)?.Latest is { } version
@@ -73,7 +112,7 @@ internal static class GroupInstances
     /// <returns>The first of the group's types for which the zone has capacity. It is null when the group starts nothing there.</returns>
     public static string? TypeFor(World world, GroupTemplate group, TemplateVersion version, string zone)
     {
-        IEnumerable<string> types = group.IsEmpty ? [] : group.Types ?? [version.Type];
+        IEnumerable<string> types = group.IsEmpty || group.LacksTargetGroup ? [] : group.Types ?? [version.Type];
         return types.FirstOrDefault(type => !world.Get<Troubles>().WithoutCapacity.Contains((zone, type)));
     }
 

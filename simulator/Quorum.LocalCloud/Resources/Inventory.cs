@@ -42,6 +42,17 @@ public sealed record GroupTemplate(string TemplateId, long Version)
     /// <summary>Its desired capacity is 0.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsEmpty { get; init; }
+
+    /// <summary>The On-Demand percentage of its mixed policy. States up to format 6 lack it, and their releases sent 0.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? OnDemandShare { get; init; }
+
+    /// <summary>Auto Scaling rounds the number of On-Demand instances up, so only a share of 0 gives one Spot instance.</summary>
+    internal bool LaunchesSpot => Types is not null && OnDemandShare is null or 0;
+
+    /// <summary>A target group that is attached to it was deleted, so every launch fails.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool LacksTargetGroup { get; init; }
 }
 
 /// <summary>One EC2 instance, of an Auto Scaling group. A slot's instance is also a container instance of its cluster.</summary>
@@ -50,7 +61,7 @@ public sealed record InventoryInstance(
     string Id, string Name, string Slot, string Cluster, string Zone, string SubnetId, string Address, DateTimeOffset LaunchedAt,
     SortedDictionary<string, string> Tags)
 {
-    public const string Running = "running", Terminated = "terminated";
+    public const string Pending = "pending", Running = "running", Terminated = "terminated";
 
     public string State { get; init; } = Running;
 
@@ -66,6 +77,9 @@ public sealed record InventoryInstance(
 
     /// <inheritdoc cref="Resources.Site.Number"/>
     public int Site { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsSpot { get; init; }
 
     public bool Runs => State == Running;
 
@@ -212,6 +226,11 @@ public sealed class Inventory(World world) : IStatePart
     {
         _all = json.Deserialize<Contents>() ?? throw new JsonException("it is empty");
         _all.Origin ??= world.State.Relocation?.FormerFolders.FirstOrDefault();
+
+        // States up to format 6 know no purchase option. On AWS, their groups with a mixed policy have Spot instances.
+        foreach (var (index, instance) in Instances.Index().ToList())
+            if (Groups.GetValueOrDefault(instance.Group) is { LaunchesSpot: true, OnDemandShare: null })
+                Instances[index] = instance with { IsSpot = true };
     }
 
     /// <summary>It is also the first site, whose properties released states have in this place.</summary>

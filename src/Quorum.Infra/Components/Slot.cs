@@ -78,21 +78,38 @@ public sealed class Slot : Part
         var args = OneInstance(GroupName, template, subnet, SlotTags(Spec.Name));
         if (Spec.State == SlotState.Removed) (args.MinSize, args.DesiredCapacity) = (0, 0);
 
-        if (Config.FallbacksOf(Spec.InstanceType) is [_, ..] fallbacks)
+        // Auto Scaling replaces the instance when the purchase option changes, so a group on Spot keeps its mixed policy.
+        var staysOnSpot = Config.Kept.OnSpot?.Contains(Spec.Name) == true;
+        var fallbacks = Config.FallbacksOf(Spec.InstanceType);
+        if (staysOnSpot || fallbacks.Count > 0)
         {
             args.LaunchTemplate = null;
-            args.MixedInstancesPolicy = InTurn(template, [Spec.InstanceType, .. fallbacks]);
+            args.MixedInstancesPolicy = InTurn(template, [Spec.InstanceType, .. fallbacks], onDemandPercent: staysOnSpot ? 0 : 100);
         }
 
         args.EnabledMetrics = Metric.GroupInServiceInstances;
-        if (Spec.Balanced && context.Discovery.Targets is { } targets) args.TargetGroupArns = targets.Arn;
+        args.TargetGroupArns = TargetGroups(context.Discovery);
         _ = new Group($"{Spec.Name}-group", args, After([Volume, .. context.BeforeTheFirstBoot]));
     }
 
-    /// <summary>Auto Scaling starts the first of these types for which the zone has capacity.</summary>
-    private static GroupMixedInstancesPolicyArgs InTurn(LaunchTemplate template, string[] types) => new()
+    /// <summary>The provider detaches what the list lacks, but nothing when the list is left out. So an empty one is sent too.</summary>
+    private InputList<string> TargetGroups(Discovery discovery)
     {
-        InstancesDistribution = new GroupMixedInstancesPolicyInstancesDistributionArgs { OnDemandAllocationStrategy = "prioritized" },
+        var ofTheTeam = Config.Kept.TeamTargets?.GetValueOrDefault(Spec.Name) ?? [];
+        var arns = ofTheTeam.Select(arn => Output.Create(arn));
+        if (Spec.Balanced && discovery.Targets is { } ours) arns = arns.Prepend(ours.Arn);
+        return arns.ToArray();
+    }
+
+    /// <summary>Auto Scaling starts the first of these types for which the zone has capacity.</summary>
+    private static GroupMixedInstancesPolicyArgs InTurn(LaunchTemplate template, string[] types, int onDemandPercent) => new()
+    {
+        InstancesDistribution = new GroupMixedInstancesPolicyInstancesDistributionArgs
+        {
+            OnDemandAllocationStrategy = "prioritized",
+            // AWS's default is 100, but the provider sends 0 when this is left out.
+            OnDemandPercentageAboveBaseCapacity = onDemandPercent,
+        },
         LaunchTemplate = new GroupMixedInstancesPolicyLaunchTemplateArgs
         {
             LaunchTemplateSpecification = new GroupMixedInstancesPolicyLaunchTemplateLaunchTemplateSpecificationArgs

@@ -30,6 +30,14 @@ internal sealed record KeptSlots(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Dictionary<string, HeldVolume>? Held { get; init; }
 
+    /// <summary>The slots whose group launches Spot instances and has an instance. Only a roll may change their purchase option.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string[]? OnSpot { get; init; }
+
+    /// <summary>The ARNs of the target groups that the team has attached, by slot.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Dictionary<string, string[]>? TeamTargets { get; init; }
+
     /// <returns>Null when <see cref="ToText"/> did not write the text.</returns>
     public static KeptSlots? Read(string text)
     {
@@ -44,7 +52,9 @@ internal sealed record KeptSlots(
     }
 
     public string ToText() =>
-        this is ([], [], [], [], []) { Places: null, FormerZone: null, Held: null } ? "" : JsonSerializer.Serialize(this, Format);
+        this is ([], [], [], [], []) { Places: null, FormerZone: null, Held: null, OnSpot: null, TeamTargets: null }
+            ? ""
+            : JsonSerializer.Serialize(this, Format);
 
     /// <summary>A removed slot of the former zone keeps an empty group, because AWS may be unable to delete anything there.</summary>
     public bool HasGroup(SlotSpec slot) => slot.State != SlotState.Removed || IsInTheFormerZone(slot);

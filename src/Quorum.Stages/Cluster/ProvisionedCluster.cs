@@ -3,6 +3,7 @@ using Quorum.Cluster;
 using Quorum.Elasticsearch;
 using Quorum.Features.Renewal;
 using Quorum.Features.Roll;
+using Quorum.Features.Spot;
 using Quorum.Foundation;
 using Quorum.Logs;
 using Quorum.Provisioning;
@@ -31,6 +32,10 @@ public sealed class ProvisionedCluster(StageContext context, InfraOutputs infra)
 
     internal RollSite Site => LazyInitializer.EnsureInitialized(
         ref field, () => new(context.Aws, context.Settings, Infra, context.Clock, Connections.ReachableByNameAsync));
+
+    internal SpotSlots Spot => new(context.Aws, Site.Present);
+
+    internal InterruptedReplacement InterruptedReplacement => new(Site, Spot, RollPolicies.For(context.Settings), context.Clock);
 
     internal ClusterSecrets Secrets { get; } = new(context, infra);
 

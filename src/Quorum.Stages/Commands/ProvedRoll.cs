@@ -112,7 +112,7 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
                 var pull = new ImagePull(context.Aws.Ecs, context.Settings.EcsClusterName, context.Clock);
                 await Task.WhenAll(pull.RunAsync(next, progress, cancelled), StartProofAsync(progress, cancelled));
             },
-            Instances = new SilentInstances(context).After(site.Instances),
+            Instances = new SilentInstances(context).After(cluster.Spot.Before(site.Instances)),
         };
     }
 
@@ -128,6 +128,7 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
         ProofResult? proved = null;
         try
         {
+            await cluster.InterruptedReplacement.FinishAsync(cancellation);
             await drive();
 
             var instances = new SlotsWithoutInstance(context, cluster.Infra);

@@ -15,6 +15,9 @@ public sealed class ReleasedStateTests
     /// <summary>It had no team's repository. <see cref="TakeOverTests"/> opens its state.</summary>
     private const string FirstRelease = "4be3468";
 
+    /// <summary>Its cluster has a fallback instance type, so the first deployment must replace the Spot instances.</summary>
+    private const string ReleaseOnSpot = "24e674f2";
+
     private static readonly string Folder = Path.Combine(ProcessRun.Repository, "tests", "cases", "released");
 
     private static readonly string[] Names =
@@ -35,7 +38,10 @@ public sealed class ReleasedStateTests
 
         await build.RunAsync("Deploy");
 
-        Assert.All(await lab.InstancesAsync("running"), instance => Assert.NotInRange(instance.LaunchTime!.Value, began, DateTime.UtcNow));
+        var instances = await lab.InstancesAsync("running");
+        var launched = instances.Count(instance => instance.LaunchTime >= began && instance.LaunchTime <= DateTime.UtcNow);
+        Assert.Equal(release == ReleaseOnSpot ? instances.Count : 0, launched);
+        Assert.All(instances, instance => Assert.Null(instance.InstanceLifecycle));
         Assert.Equal(HealthStatus.Green, (await lab.StatusAsync()).Health);
         using var http = await lab.HttpAsync();
         Assert.Equal(Books, (int?)JsonNode.Parse(await http.GetStringAsync($"/{Index}/_count"))!["count"]);
@@ -85,6 +91,25 @@ public sealed class ReleasedStateTests
         var loaded = await Task.WhenAll(client.Nodes.Select(node => client.Only(node).CertificatesAsync(default)));
         Assert.Single(loaded.SelectMany(all => all!).Where(each => !each.HasPrivateKey).Select(each => each.SubjectDn).Distinct());
         Assert.Equal(Books, await client.CountAsync(Index, default));
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Scheduled)]
+    public async Task Rollback_OfAReleaseOnSpot_StaysInEffectWhileTheInstancesAreReplaced()
+    {
+        await using var lab = await Lab.OpenAsync(Shape.Empty, Place.Process);
+        var build = await OpenAsync(lab, ReleaseOnSpot, "rolled-back.tgz");
+        await File.AppendAllTextAsync(lab.ConfigPath, "\nindices.memory.index_buffer_size: 40%\n");
+        await build.RunAsync("LocalUp");
+        await lab.UntilAsync(Lab.IsWhole);
+        var revisions = Lab.Revisions(await lab.TasksAsync());
+        Assert.All(await lab.InstancesAsync("running"), instance => Assert.Equal("spot", instance.InstanceLifecycle?.Value));
+
+        await build.RunAsync("Deploy");
+
+        Assert.All(await lab.InstancesAsync("running"), instance => Assert.Null(instance.InstanceLifecycle));
+        Assert.Equal(revisions, Lab.Revisions(await lab.TasksAsync()));
+        Assert.Equal(Books, await (await lab.ClientAsync()).CountAsync(Index, default));
     }
 
     /// <param name="ownCode">Follows the text of the team's <c>Build.cs</c>.</param>

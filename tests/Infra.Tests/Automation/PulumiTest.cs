@@ -93,7 +93,9 @@ public abstract class PulumiTest : IDisposable
         protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
         {
             var body = request.Content is null ? "" : await request.Content.ReadAsStringAsync(cancellationToken);
-            var answer = test.Wire($"{request.Method} {request.RequestUri!.PathAndQuery} {body}");
+            var answer = body.StartsWith("Action=DescribeAutoScalingGroups&", StringComparison.Ordinal)
+                ? "<DescribeAutoScalingGroupsResponse><AutoScalingGroups/></DescribeAutoScalingGroupsResponse>"
+                : test.Wire($"{request.Method} {request.RequestUri!.PathAndQuery} {body}");
             return new(HttpStatusCode.OK) { Content = new StringContent(answer) };
         }
     }

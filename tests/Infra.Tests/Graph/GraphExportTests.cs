@@ -48,7 +48,7 @@ public sealed class GraphExportTests
         Assert.Equal(3, outputs.MasterEligible.Select(slot => slot.Zone).Distinct().Count());
         Assert.All(outputs.MasterEligible, slot => Assert.Equal(dedicated ? ["master"] : [], slot.Roles));
         // Dedicated masters do not serve clients.
-        Assert.Equal(3 * perZone, graph.OfType("aws:autoscaling/group:Group").Count(group => group.Input("targetGroupArns") is not null));
+        Assert.Equal(3 * perZone, graph.OfType("aws:autoscaling/group:Group").Count(group => group.Texts("targetGroupArns").Any()));
     }
 
     [Theory]

@@ -150,7 +150,7 @@ public sealed class NodeGroupGraphTests
     private static GraphResource Named(ResourceGraph graph, string name) => graph.Resources.Single(resource => resource.Name == name);
 
     private static IEnumerable<string> Targets(ResourceGraph graph) => Outputs(graph).Slots
-        .Where(slot => Named(graph, $"{slot.Name}-group").Input("targetGroupArns") is not null).Select(slot => slot.Group).Distinct();
+        .Where(slot => Named(graph, $"{slot.Name}-group").Texts("targetGroupArns").Any()).Select(slot => slot.Group).Distinct();
 
     private static IEnumerable<string> Changes(ResourceGraph before, ResourceGraph after) =>
         GraphDiff.Between(before, after).Changes.Select(change => $"{change.Change} {change.Name}");

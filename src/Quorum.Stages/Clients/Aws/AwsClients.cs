@@ -89,11 +89,21 @@ public sealed partial class AwsClients : IDisposable
 
     /// <summary>For a service whose SDK package a feed may lack. It has the service's address, and the caller disposes of it.</summary>
     /// <param name="service">The first part of its host's name, which is also its name in a signature.</param>
-    internal HttpClient Signed(string service)
+    internal HttpClient Signed(string service) => Signed(service, check: null);
+
+    /// <summary>Such a client for one change. The change is announced first, and is not sent once the lock may have expired.</summary>
+    internal async Task<HttpClient> SignedForAChangeAsync(string service)
+    {
+        await Changes.AnnounceAsync(Change.Lasts);
+        return Signed(service, await PermitAsync());
+    }
+
+    private HttpClient Signed(string service, Action? check)
     {
         var isLocal = _settings.Cloud == CloudKind.Local;
         var key = Role ?? (isLocal ? LocalCredentials : _user);
         var wire = Wire.Through(CaBundle.Handler(new() { UseProxy = !isLocal }));
+        if (check is not null) wire = LockFence.Checking(check, wire);
         var signing = new SigningHandler(key, service == Route53 ? Route53Region : _settings.Region, service) { InnerHandler = wire };
         return new(new PacedHandler(_pace, service) { InnerHandler = signing })
         {

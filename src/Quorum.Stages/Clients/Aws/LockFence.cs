@@ -37,15 +37,19 @@ internal sealed class LockFence(CallPermit permit) : PipelineHandler
             $"{base.GetConfigUniqueString(clientConfig)} {Wire.Rehearsed is null}";
 
         protected override HttpMessageHandler Around(HttpMessageHandler wire) =>
-            new CheckingHandler { InnerHandler = Wire.Through(wire) };
+            new CheckingHandler(() => Check.Value) { InnerHandler = Wire.Through(wire) };
     }
 
-    private sealed class CheckingHandler : DelegatingHandler
+    /// <summary>Runs the check before each attempt of a client that the SDK has not made.</summary>
+    public static HttpMessageHandler Checking(Action check, HttpMessageHandler wire) =>
+        new CheckingHandler(() => check) { InnerHandler = wire };
+
+    private sealed class CheckingHandler(Func<Action?> checkOfTheCall) : DelegatingHandler
     {
         protected override async Task<HttpResponseMessage> SendAsync(
             HttpRequestMessage request, CancellationToken cancellationToken)
         {
-            var check = Check.Value;
+            var check = checkOfTheCall();
             if (check is not null && request.Content is { } content)
             {
                 request.Content = new CheckedBody(await content.ReadAsByteArrayAsync(cancellationToken), check);

@@ -20,6 +20,9 @@ internal sealed record MissingInstance(string Name, ScalingActivity? Activity, s
     public bool LacksCapacity =>
         Activity is { HasFailed: true, Text: var text } && NoCapacity.Any(words => text.Contains(words, StringComparison.Ordinal));
 
+    public bool LacksTargetGroup =>
+        Activity is { HasFailed: true, Text: var text } && text.Contains("target groups not found", StringComparison.Ordinal);
+
     /// <summary>No instance is on its way.</summary>
     public bool IsRefused => LacksGroup || Activity is { HasFailed: true };
 

@@ -12,14 +12,13 @@ internal sealed record ScalingActivity(string Status, string Text)
     public override string ToString() => $"{Status}: {Text.TrimEnd('.')}";
 }
 
-/// <summary>Makes Quorum's one call to Auto Scaling, without the SDK's package, which a NuGet feed may lack.</summary>
+/// <summary>Reads what Auto Scaling did, without the SDK's package, which a NuGet feed may lack.</summary>
 /// <param name="http">A client that signs for <see cref="Service"/>, and has its address.</param>
 internal sealed class ScalingActivities(HttpClient http)
 {
-    public const string Service = "autoscaling";
+    public const string Service = "autoscaling", ApiVersion = "2011-01-01";
 
     private const string Operation = "DescribeScalingActivities";
-    private const string ApiVersion = "2011-01-01";
 
     /// <summary>Reads the group's last activity. It fails as <see cref="AwsFailures.Classify"/> does.</summary>
     /// <returns>Null when the group has done nothing in the six weeks that AWS remembers.</returns>

@@ -71,7 +71,7 @@ internal sealed class ClusterComparison(StageContext context, PlannedCheckout ch
     private async Task<InfraPlan> InfraAsync(ResourceGraph stack, InfraOutputs? present, CancellationToken cancellation)
     {
         var kept = await new LeavingSlots(context).KeepAsync(StackSlots.Of(stack), cancellation);
-        var infra = await InfraPlan.MakeAsync(kept, cancellation);
+        var infra = await InfraPlan.MakeAsync(KeptGroups.AddFromState(kept, stack), cancellation);
         if (present is not null && kept.Infra.Kept.Leaving.Length > 0)
             infra = infra with { Billed = await DrainedAsync(present) };
         return await checkout.PricedAsync(infra, whyNotAsk: null, cancellation);

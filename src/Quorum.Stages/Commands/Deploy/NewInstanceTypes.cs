@@ -1,6 +1,7 @@
 using Quorum.Clients.Aws;
 using Quorum.Cluster;
 using Quorum.Features.Roll;
+using Quorum.Features.Spot;
 using Quorum.Infra;
 using Quorum.Pipeline;
 using Quorum.Registry;
@@ -21,6 +22,16 @@ internal sealed class NewInstanceTypes(StageContext context, ProvisionedCluster 
         return [.. declared.Slots.Where(slot => types.Contains(slot.Name) && !types[slot.Name].Intersect(FitFor(slot)).Any())];
 
         IEnumerable<string> FitFor(SlotSpec slot) => declared.FallbacksOf(slot.InstanceType).Append(slot.InstanceType);
+    }
+
+    /// <summary>Leaves out the slots whose next instance has another type. Their present task may not fit it.</summary>
+    public async Task<List<SpotSlot>> KeepingTheirTypeAsync(List<SpotSlot> slots, CancellationToken cancellation)
+    {
+        if (slots.Count == 0) return slots;
+
+        var moving = await FindAsync(cancellation);
+        var keeping = context.Settings.Infra.Slots.Select(slot => slot.Name).Except(moving.Select(slot => slot.Name));
+        return [.. slots.IntersectBy(keeping, slot => slot.Name)];
     }
 
     public static IEnumerable<string> Describe(IEnumerable<SlotSpec> slots) =>

@@ -1,6 +1,8 @@
 using Amazon.ECR.Model;
+using Quorum.Clients.Aws;
 using Quorum.Cluster;
 using Quorum.Commands.Deploy.Consent;
+using Quorum.Commands.Deploy.Spot;
 using Quorum.Features.Provisioning;
 using Quorum.Features.Stacks;
 using Quorum.Foundation;
@@ -47,12 +49,31 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
         try
         {
             cluster = await context.ReadClusterAsync(cancellation);
-            return await OfClusterAsync(context, cluster, image, cancellation);
+            var preview = await OfClusterAsync(context, cluster, image, cancellation);
+            return await preview.WithSpotAsync(context, cluster, cancellation);
         }
         catch (StageException unknown) when (unknown is not WrongStackException)
         {
             return new($"not known yet: {unknown.Message}{Environment.NewLine}", true, cluster);
         }
+    }
+
+    private async Task<RollPreview> WithSpotAsync(StageContext context, ProvisionedCluster cluster, CancellationToken cancellation)
+    {
+        var onSpot = await AwsFailures.Explain(
+            "The slots could not be checked for Spot instances", "autoscaling:DescribeAutoScalingGroups, ec2:DescribeInstances",
+            () => cluster.Spot.FindAsync(cancellation));
+        var movable = await new NewInstanceTypes(context, cluster).KeepingTheirTypeAsync(onSpot, cancellation);
+        if (movable.Count == 0) return this;
+
+        var names = movable.ConvertAll(slot => slot.Name);
+        var before = Rolls || Held is not null ? Text : "";
+        return this with
+        {
+            Text = $"{before}restart {Words.List(names)} on new instances, {SpotRoll.Reason}\n",
+            Rolls = true,
+            Restarts = [.. Restarts, .. SlotNote.Each(names, SpotRoll.Reason)],
+        };
     }
 
     private static async Task<RollPreview> HeldByAsync(

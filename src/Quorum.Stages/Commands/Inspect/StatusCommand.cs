@@ -126,6 +126,13 @@ internal sealed record StatusCommand(bool Watch, bool Json) : View
         }
     }
 
+    private static Task<ClusterStatus> WithSpotAsync(ClusterStatus status, ProvisionedCluster cluster, CancellationToken cancellation) =>
+        AwsFailures.OrElse(unread => status with { Errors = [.. status.Errors, unread.Message] }, async () =>
+        {
+            var slots = await cluster.Spot.FindAsync(cancellation);
+            return status with { OnSpot = slots.ConvertAll(slot => slot.Name) };
+        });
+
     private async Task ShowClusterAsync(CommandRun run)
     {
         var cluster = await run.DeployedClusterAsync();
@@ -154,6 +161,7 @@ internal sealed record StatusCommand(bool Watch, bool Json) : View
                 status = status with { Deployed = run.Results.Standing?.Text };
                 status = await WithEndingsAsync(status, cluster, run.Cancellation);
                 status = await WithMoveAsync(status, cluster, run.Cancellation);
+                status = await WithSpotAsync(status, cluster, run.Cancellation);
                 return await LossAdvice.AddAsync(status, run.Context, run.Cancellation);
             }
             catch (NoInstanceException none)

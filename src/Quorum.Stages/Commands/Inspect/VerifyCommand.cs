@@ -44,7 +44,7 @@ internal sealed record VerifyCommand : Command
         facts = facts with { ForeignRules = await reader.ForeignRulesAsync(stack.Graph, run.Cancellation) };
 
         var result = VerifyResult.Of(facts, VerifyChecks.All, run.Progress, started, context.Clock.Now - started);
-        var outcome = Judge(result);
+        var outcome = await cluster.Spot.WarnAsync(Judge(result), run.Cancellation);
         if (client is not null)
         {
             var accounts = new ClusterAccounts(cluster.Secrets.Store, cluster.Secrets.Names, client);

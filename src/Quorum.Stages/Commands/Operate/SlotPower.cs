@@ -41,6 +41,7 @@ internal sealed class SlotPower(CommandRun run, ProvisionedCluster cluster)
         await AwsFailures.Explain($"{goal.Names(slots)} could not be started", Rights, async () =>
         {
             var stuck = await AwaitFormerTasksAsync(slots);
+            await cluster.InterruptedReplacement.FinishAsync(run.Cancellation);
             var free = slots - stuck;
             if (!free.IsEmpty) run.Progress.Report(new(goal.Names(free), "starting"));
             foreach (var slot in free)

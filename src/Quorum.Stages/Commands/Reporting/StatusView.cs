@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Quorum.Features.Moving;
+using Quorum.Features.Spot;
 using Quorum.Foundation;
 using Quorum.Rollout;
 using Quorum.Smoke;
@@ -95,6 +96,12 @@ public static class StatusView
 
             // A renewal needs a cluster that works, and its command would compete with the problem's.
             if (status.Problem is null) lines.AddRange(due.Renewal.Select(Step));
+        }
+
+        if (status.OnSpot.Count > 0)
+        {
+            lines.Add($"warning: {SpotSlots.Warning(status.OnSpot)}");
+            if (status.Problem is null) lines.AddRange(SpotSlots.NextStep.Select(Step));
         }
 
         if (status.Move is { } move)

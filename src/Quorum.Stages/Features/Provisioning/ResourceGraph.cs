@@ -38,7 +38,7 @@ public sealed record ResourceGraph(
 
     /// <summary>The launch template of an Auto Scaling group or instance; null when it is not in this graph.</summary>
     public GraphResource? TemplateOf(GraphResource resource) =>
-        resource.Text("launchTemplate", "id") is { } id
+        resource.TemplateId is { } id
             ? OfType("aws:ec2/launchTemplate:LaunchTemplate").FirstOrDefault(template => template.Id == id)
             : null;
 
@@ -68,6 +68,10 @@ public sealed record GraphResource(
     /// <summary>The inputs that the engine leaves as the account has them.</summary>
     [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal IReadOnlyList<string>? IgnoreChanges { get; init; }
+
+    /// <summary>The id of the launch template of an Auto Scaling group, with or without a mixed policy.</summary>
+    internal string? TemplateId =>
+        Text("launchTemplate", "id") ?? Text("mixedInstancesPolicy", "launchTemplate", "launchTemplateSpecification", "launchTemplateId");
 
     /// <summary>A text input, also a nested one: <c>Text("metadataOptions", "httpTokens")</c>; null when it is not set.</summary>
     public string? Text(params ReadOnlySpan<string> path) =>

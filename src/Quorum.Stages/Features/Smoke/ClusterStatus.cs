@@ -68,6 +68,10 @@ public sealed record ClusterStatus(
     [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal OpenMove? Move { get; init; }
 
+    /// <summary>The slots on Spot instances. Only <c>Status</c> reads them.</summary>
+    [JsonInclude]
+    internal IReadOnlyList<string> OnSpot { get; init; } = [];
+
     /// <summary>Which commit the cluster has. Only <c>Status</c> reads it.</summary>
     [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal string? Deployed { get; init; }

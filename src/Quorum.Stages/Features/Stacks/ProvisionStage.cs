@@ -67,6 +67,7 @@ public sealed class ProvisionStage(
     private async Task<StackPlan> UpdateAsync(
         ClusterStack stack, QuorumSettings settings, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
+        settings = await KeptGroups.AddFromAccountAsync(settings, stack.State.Graph, stack.Clients.Signed, cancellation);
         var preview = new UpdatePreview(stack.Engine, stack.State.Graph, AmiLock.Pinned(settings), progress);
         progress.Report(new(settings.Profile, "planning"));
         var plan = await GuardedPlanAsync();
@@ -128,6 +129,9 @@ public sealed class ProvisionStage(
         foreach (var stray in strays) stack.Log.Tell(stray.Name, "would be adopted", $"if {stray.Id} exists and is this cluster's");
 
         settings = await KeptAsync(stack, cancellation);
+        settings = looks
+            ? await KeptGroups.AddFromAccountAsync(settings, stack.State.Graph, stack.Clients.Signed, cancellation)
+            : KeptGroups.AddFromState(settings, stack.State.Graph);
         await RequireFitAsync(stack, progress, cancellation);
         progress.Report(new(settings.Profile, stack.State.Exists ? "planning" : "there is no stack yet"));
         var plan = await PreviewOnlyAsync(stack, AmiLock.Pinned(settings), progress, cancellation);

@@ -1,4 +1,5 @@
 using System.Text;
+using Quorum.Features.Provisioning;
 
 namespace Quorum.Provisioning.Plan;
 
@@ -13,7 +14,6 @@ public static class Topology
             .Where(group => group.Tag("quorum:slot") is not null)
             .OrderBy(group => Order(group.Tag("quorum:slot")!))
             .ToArray();
-        var templates = graph.OfType("aws:ec2/launchTemplate:LaunchTemplate").ToDictionary(template => template.Id!);
         var volumes = graph.OfType("aws:ebs/volume:Volume").ToDictionary(volume => volume.Tag("quorum:slot")!);
         var nats = graph.OfType("aws:ec2/natGateway:NatGateway").ToArray();
         var bastion = graph.OfType("aws:autoscaling/group:Group").FirstOrDefault(group => group.Tag("quorum:role") == "bastion");
@@ -27,7 +27,7 @@ public static class Topology
                 foreach (var group in groups.Where(group => group.Texts("vpcZoneIdentifiers").Contains(subnet.Id)))
                 {
                     var slot = group.Tag("quorum:slot")!;
-                    var type = templates.GetValueOrDefault(group.Text("launchTemplate", "id") ?? "")?.Text("instanceType");
+                    var type = graph.TemplateOf(group)?.Text("instanceType");
                     text.Append($"      {Id(slot)}[(\"{slot}<br/>{type}<br/>{volumes.GetValueOrDefault(slot)?.Number("size")} GiB\")]\n");
                 }
 
@@ -49,7 +49,7 @@ public static class Topology
         if (graph.OfType("aws:lb/loadBalancer:LoadBalancer").FirstOrDefault(each => each.Name == "balancer") is { } balancer)
         {
             text.Append($"  clients([\"clients\"]) -->|TCP 9200| balancer{{{{\"{balancer.Text("name")}\"}}}}\n");
-            foreach (var group in groups.Where(group => group.Input("targetGroupArns") is not null))
+            foreach (var group in groups.Where(group => group.Texts("targetGroupArns").Any(arn => KeptGroups.IsOurs(arn, graph))))
                 text.Append($"  balancer -->|TCP 9200| {Id(group.Tag("quorum:slot")!)}\n");
         }
 

@@ -223,7 +223,7 @@ public static class GraphPolicies
             if (group.Number("minSize") != 1 || group.Number("maxSize") != 1 || group.Number("desiredCapacity") is not (null or 1))
                 yield return (group, "must have exactly one instance, because only one can attach the volume");
             if (groups.Count(other => other.Tag(Slot) == slot) > 1) yield return (group, $"is not the only one with the slot {slot}");
-            if (groups.Count(other => other.Text("launchTemplate", "id") == group.Text("launchTemplate", "id")) > 1)
+            if (groups.Count(other => other.TemplateId == group.TemplateId) > 1)
                 yield return (group, "shares its launch template, and so its slot's user data, with another");
             if (volumes[slot].ToArray() is not [var volume])
                 yield return (group, $"has {volumes[slot].Count()} data volumes instead of one");

@@ -65,6 +65,8 @@ internal static class SlotLinks
         {
             { WayOut: { } cure } => $"{cure}; then {Advice.Deploy}",
             { LacksGroup: true } => $"{Advice.ProvisionInfra} makes the group again",
+            { LacksTargetGroup: true } =>
+                $"{Advice.ProvisionInfra} detaches a deleted target group of Quorum; if it was your own, detach it in the AWS console",
             { LacksCapacity: true } => OtherTypes(refused, seen).Then(OtherZone(refused, seen)),
             _ => ((Remedy)$"correct that cause, then {Advice.ProvisionInfra}").Then(OtherZone(refused, seen)),
         };

@@ -1,0 +1,92 @@
+using System.Globalization;
+using System.Text.Json.Nodes;
+using System.Xml.Linq;
+using Quorum.LocalCloud.Foundation;
+using Quorum.LocalCloud.Protocol;
+using Quorum.LocalCloud.Resources;
+
+namespace Quorum.LocalCloud.Apply;
+
+/// <summary>Describes the Auto Scaling groups, and changes the On-Demand share of one. A stack's refresh sees that change.</summary>
+internal sealed class GroupArea(World world)
+{
+    private const string Invalid = "ValidationError", Share = "OnDemandPercentageAboveBaseCapacity";
+    private const int PageSize = 50;
+
+    private IEnumerable<GraphResource> Groups => world.Get<ResourceStore>().Graph.OfType(ResourceTypes.Group);
+
+    public static void Map(World world, AwsOperations operations)
+    {
+        var area = new GroupArea(world);
+        operations.Add(AwsXml.AutoScaling, "DescribeAutoScalingGroups", area.List);
+        operations.Add(AwsXml.AutoScaling, "UpdateAutoScalingGroup", area.Update);
+    }
+
+    private object List(AwsRequest request)
+    {
+        request.Refuse(Invalid, "AutoScalingGroupNames", "IncludeInstances", "MaxRecords");
+        if (!int.TryParse(request.Text("NextToken") ?? "0", CultureInfo.InvariantCulture, out var first))
+            throw new AwsException("InvalidNextToken", "The token is not valid.");
+
+        var filters = AwsRequest.Items(request.Body["Filters"]?["member"]);
+        var rest = Groups.Where(group => filters.All(filter => Matches(group, filter!))).Skip(first).ToList();
+        return new
+        {
+            AutoScalingGroups = rest.Take(PageSize).Select(Describe).ToList(),
+            NextToken = rest.Count > PageSize ? $"{first + PageSize}" : null,
+        };
+    }
+
+    private static bool Matches(GraphResource group, JsonNode filter)
+    {
+        if ($"{filter["Name"]}".Split(':', 2) is not ["tag", var key])
+            throw AwsException.NotModelled($"The filter '{filter["Name"]}'", Invalid);
+
+        return AwsRequest.Items(filter["Values"]?["member"]).Any(value => $"{value}" == group.Tags().GetValueOrDefault(key));
+    }
+
+    private object Describe(GraphResource group)
+    {
+        var inventory = world.Get<Inventory>();
+        var key = inventory.SiteOf(group.Stack).Key(group.GroupName);
+        var instances = inventory.Instances.Where(instance => instance.Group == key && instance.State != InventoryInstance.Terminated);
+        var distribution = new { OnDemandBaseCapacity = 0, OnDemandPercentageAboveBaseCapacity = group.OnDemandShare };
+        return new
+        {
+            AutoScalingGroupName = group.AwsName,
+            MixedInstancesPolicy = group.OnDemandShare is null ? null : new { InstancesDistribution = distribution },
+            TargetGroupARNs = group.TargetGroups,
+            Instances = instances.Select(each => new { InstanceId = each.Id, LifecycleState = each.Runs ? "InService" : "Pending" }),
+            Tags = group.Tags().Select(tag => new { tag.Key, tag.Value }),
+        };
+    }
+
+    private object Update(AwsRequest request)
+    {
+        var name = request.Required("AutoScalingGroupName", Invalid);
+        var group = Groups.FirstOrDefault(each => each.AwsName == name)
+            ?? throw new AwsException(Invalid, $"AutoScalingGroup name not found - {name}");
+        var share = ShareIn(request);
+
+        var inputs = group.Inputs.DeepClone().AsObject();
+        var policy = inputs["mixedInstancesPolicy"] ?? throw new AwsException(Invalid, "A new mixed policy needs a launch template.");
+        policy["instancesDistribution"] ??= new JsonObject();
+        policy["instancesDistribution"]![GraphResource.ShareInput] = (double)share;
+        world.Get<Provider>().Put(group with { Inputs = inputs });
+
+        // The answer of AWS has no result element.
+        return new XElement("UpdateAutoScalingGroupResponse");
+    }
+
+    private static int ShareIn(AwsRequest request)
+    {
+        string[] known = ["Action", "Version", "AutoScalingGroupName", "MixedInstancesPolicy"];
+        var policy = request.Body["MixedInstancesPolicy"] as JsonObject;
+        var distribution = policy?["InstancesDistribution"] as JsonObject;
+        var hasMore = request.Body.Any(field => !known.Contains(field.Key)) || policy?.Count > 1 || distribution?.Count > 1;
+        if (hasMore || distribution?[Share] is not { } given) throw AwsException.NotModelled($"Changing anything but {Share}", Invalid);
+
+        var isNumber = int.TryParse($"{given}", CultureInfo.InvariantCulture, out var share);
+        return isNumber && share is >= 0 and <= 100 ? share : throw new AwsException(Invalid, $"{Share} must be between 0 and 100");
+    }
+}
