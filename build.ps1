@@ -42,9 +42,7 @@ if ($mode -and $mode -cne 'real' -and $mode -cne 'standins') {
     Fail $misused @("QUORUM_PACKAGES or $packages is '$mode': it must be 'real' or 'standins'.")
 }
 
-$tests = Join-Path $root 'tests'
-$analyzers = $buildArguments -contains 'Test' -or ([IO.Directory]::Exists($tests) -and
-    @([IO.Directory]::GetDirectories($tests) | Where-Object { [IO.Directory]::Exists((Join-Path $_ 'obj')) }).Count -gt 0)
+$analyzers = [IO.File]::Exists((Join-Path $temp 'analyzers'))
 
 # ---- the environment
 function Test-Writable([string] $folder) {

@@ -72,14 +72,9 @@ case $mode in
   *) fail "$misused" "QUORUM_PACKAGES or $packages is '$mode': it must be 'real' or 'standins'." ;;
 esac
 
-# Analyzers are for people who change the code: they run from the first Test on. Switching them on compiles everything again.
+# Analyzers double the time of a compile, so they run only while this file exists. Creating it compiles everything again.
 analyzers=false
-for each in "$@"; do
-  case $each in [Tt]est) analyzers=true ;; esac
-done
-for each in "$root"/tests/*/obj; do
-  [ ! -d "$each" ] || analyzers=true
-done
+[ ! -e "$temp/analyzers" ] || analyzers=true
 
 # ---- what the build is made of -----------------------------------------------------------------------------------------------------
 # Every input once; one that is newer than the file $1, twice. So one comparison finds what was added, removed, or touched.

@@ -39,6 +39,7 @@ jobs:
           fetch-depth: 0 # the upgrade test and the format check start from the first release
       - uses: actions/setup-dotnet@a98b56852c35b8e3190ac28c8c2271da59106c68 # v6.0.0
       - run: .github/scripts/install-test-tools.sh
+      - run: .github/scripts/enable-analyzers.sh
       - run: exec ./build.sh Test
         env:
           QUORUM_PACKAGES: ${{ matrix.packages }}

@@ -10,7 +10,29 @@ on:
 
 permissions: {}
 
+env:
+  QUORUM_SEED: ${{ github.run_id }} # new cases in each run, and the same ones when a job is repeated
+
 jobs:
+  samples:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    permissions:
+      contents: read # to check the code out
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+          fetch-depth: 0 # the upgrade test starts from the first release
+      - uses: actions/setup-dotnet@a98b56852c35b8e3190ac28c8c2271da59106c68 # v6.0.0
+      - run: .github/scripts/install-test-tools.sh
+      - run: exec ./build.sh Test
+      - uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
+        if: always()
+        with:
+          name: scheduled-samples
+          path: artifacts
+
   scenarios:
     runs-on: ubuntu-24.04
     timeout-minutes: 30

@@ -16,6 +16,9 @@ namespace Quorum.Testing;
 /// </summary>
 internal sealed partial class ReleasedState
 {
+    /// <summary>Most teams update from this release, so CI tests that update. The scheduled tier tests the others.</summary>
+    public const string Newest = "24e674f2";
+
     private const string Part = "ssm";
 
     private readonly SecretBox _box;

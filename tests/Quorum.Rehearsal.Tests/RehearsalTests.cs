@@ -8,9 +8,9 @@ public sealed class RehearsalTests(ITestOutputHelper output)
     [Theory]
     [InlineData(false, 40)]
     [InlineData(true, 10)]
-    public async Task Rehearsal_SeedsOfThisCommit_BreakNoPromise(bool reshapes, int seeds)
+    public async Task Rehearsal_SeedsOfThisSeed_BreakNoPromise(bool reshapes, int seeds)
     {
-        var options = new RehearsalOptions(CommitSeed.Value, seeds, Folder: Folder, Reshape: reshapes);
+        var options = new RehearsalOptions(SampleSeed.Value, seeds, Folder: Folder, Reshape: reshapes);
 
         var report = await RehearsalRunner.RunAsync(options, null, CancellationToken.None);
 

@@ -39,7 +39,7 @@ public sealed class WeatherTests
     [InlineData(20)]
     public void Roll_OfAHealthyClusterInAnyWeather_EndsInOneRun(int perZone)
     {
-        var result = Rehearse.Run(Busy(CommitSeed.Value, perZone));
+        var result = Rehearse.Run(Busy(SampleSeed.Value, perZone));
 
         Assert.Empty(result.Violations);
         Assert.Equal(("Completed", 3 * perZone), (string.Join(", ", result.Ends), result.Stops));

@@ -16,7 +16,10 @@ internal static class Tier
     /// <summary>The scheduled workflow plays it.</summary>
     public const string Scheduled = "Scheduled";
 
-    /// <summary>Long rows that are alike take turns. The commit chooses one for the tier, and a later tier has the others.</summary>
+    /// <summary>
+    /// Of every so many long rows that are alike, the tier gets the first, and a later tier gets the others. The seed has no say,
+    /// so that the scheduled tier always runs what a commit leaves out.
+    /// </summary>
     public static string InTurn(string tier, int row, int rows, string others = Scheduled) =>
-        CommitSeed.HasTurn(row, rows) ? tier : others;
+        row % rows == 0 ? tier : others;
 }

@@ -11,7 +11,7 @@ public sealed class ReleasedRepositoryTests(Desk desk) : IClassFixture<Desk>
         [.. Directory.GetFiles(Folder, "repository.tgz", SearchOption.AllDirectories).Select(file => Directory.GetParent(file)!.Name)];
 
     public static IEnumerable<TheoryDataRow<string>> Releases => Names.Order(StringComparer.Ordinal)
-        .Select((name, row) => new TheoryDataRow<string>(name).WithTrait(Tier.Name, Tier.InTurn(Tier.Ci, row, Names.Length)));
+        .Select(name => new TheoryDataRow<string>(name).WithTrait(Tier.Name, name == ReleasedState.Newest ? Tier.Ci : Tier.Scheduled));
 
     [Theory]
     [MemberData(nameof(Releases))]

@@ -52,6 +52,7 @@ public interface ITest : IStage
         var run = new TestRun(RootDirectory, label, WorkshopCommands.Say)
         {
             Project = TestProject,
+            RepeatsFailures = tiers is [Tier.Test] && TestName is null && part.Number == 1,
             Precompiles = tiers is not [Tier.Test] && !part.IsAShare,
         };
         return Session.PlayAsync(run, IsChosen, part, command.Cancellation);

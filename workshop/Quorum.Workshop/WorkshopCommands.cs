@@ -28,9 +28,10 @@ internal static class WorkshopCommands
     {
         var all = await run.ListAsync(cancellation);
         var chosen = part.Of(all.FindAll(each => isChosen(each.Test)), each => each.Test);
+        if (run.RepeatsFailures) chosen = [.. chosen.Union(run.FailuresAmong(all))];
         var report = await run.RunAsync(chosen, cancellation);
 
-        session.SayLast($"The seed of the samples: {CommitSeed.Variable}={CommitSeed.Value}");
+        session.SayLast($"The seed of the samples: {SampleSeed.Variable}={SampleSeed.Value}");
         foreach (var line in report.Lines) session.SayLast(line);
         report.RequireSuccess();
     }

@@ -228,7 +228,7 @@ public sealed class BootstrapTests
     }
 
     [Theory, MemberData(nameof(Scripts))]
-    public async Task Analyzers_FromTheFirstTestOn_Run(string script)
+    public async Task Analyzers_OnlyWhenSwitchedOn_Run(string script)
     {
         using var tree = Tree(script);
 
@@ -237,9 +237,12 @@ public sealed class BootstrapTests
         Assert.Empty(File.ReadAllLines(tree.At("fake/_build.dll.env")).Intersect(["RunAnalyzers=false", "DOTNET_gcConcurrent=0"]));
 
         await tree.RunAsync("Test");
+        Assert.Equal(["restore real", "build real"], tree.Calls);
+
+        tree.Write("repository/.nuke/temp/analyzers", "");
+        await tree.RunAsync("Test");
         Assert.Contains("RunAnalyzers=true", File.ReadAllLines(tree.At("fake/build.env")));
 
-        tree.Write("repository/tests/Some.Tests/obj/project.assets.json", "{}");
         await tree.RunAsync("Deploy");
         Assert.Equal(["restore real", "build real", "build real"], tree.Calls);
     }

@@ -3,6 +3,7 @@ namespace Build.Tests.Workflows;
 /// <summary>The real <c>.ci/run</c>, with scripts in the place of what it starts.</summary>
 public sealed class CiRunTests
 {
+    private const string Analyzers = ".github/scripts/enable-analyzers.sh";
     private const string Passes = "echo \"ran $*\"; echo '2 passed, 0 failed, 1 skipped'", Starts = "shift; exec \"$@\"";
 
     [Theory]
@@ -49,6 +50,16 @@ public sealed class CiRunTests
         Assert.Equal(CommandsOf(workflow).Except(["TestFormat"]).Order(), played.Order());
     }
 
+    [Fact]
+    public async Task Run_OfACommitOrScheduled_HasTheAnalyzersOrANewSeed()
+    {
+        const string tells = """echo "seed [${QUORUM_SEED:-}] $(ls .nuke/temp)"; echo '1 passed, 0 failed'""";
+
+        Assert.Contains("seed [] analyzers", (await RunAsync(tells, Starts)).Lines);
+        Assert.Matches(@"seed \[\d+\]", (await RunAsync(tells, Starts, "scheduled", "samples")).Output);
+        Assert.Contains($"run: {Analyzers}", File.ReadAllText(Path.Combine(ProcessRun.Repository, ".github", "workflows", "ci.yml")));
+    }
+
     /// <summary>Returns what a workflow runs, with each part of a job by itself.</summary>
     private static IEnumerable<string> CommandsOf(string workflow)
     {
@@ -68,6 +79,7 @@ public sealed class CiRunTests
         folder.Write(".ci/run", File.ReadAllText(Path.Combine(ProcessRun.Repository, ".ci", "run")));
         folder.Write(".ci/install-tools", "");
         folder.Write(".github/scripts/install-provider.sh", "");
+        folder.Write(Analyzers, File.ReadAllText(Path.Combine(ProcessRun.Repository, Analyzers)));
         folder.Write("build.sh", build);
         folder.Write("tests/containers/with-engine", engine);
         ProcessRun.Must("chmod", "-R", "+x", folder.Path);

@@ -25,8 +25,8 @@ public sealed class ReleasedStateTests
 
     public static TheoryData<string> AllReleases => [.. Names];
 
-    public static IEnumerable<TheoryDataRow<string>> Releases =>
-        Names.Select((name, row) => new TheoryDataRow<string>(name).WithTrait(Tier.Name, Tier.InTurn(Tier.Ci, row, Names.Length)));
+    public static IEnumerable<TheoryDataRow<string>> Releases => Names
+        .Select(name => new TheoryDataRow<string>(name).WithTrait(Tier.Name, name == ReleasedState.Newest ? Tier.Ci : Tier.Scheduled));
 
     [Theory]
     [MemberData(nameof(Releases))]

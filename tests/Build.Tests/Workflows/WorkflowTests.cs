@@ -28,6 +28,7 @@ public sealed partial class WorkflowTests
         ["check-clusters.yml: restore"] = Role,
         ["check-clusters.yml: issue"] = ["contents: read", "issues: write"],
         ["scheduled.yml: test"] = Read,
+        ["long-tests.yml: samples"] = Read,
         ["long-tests.yml: scenarios"] = Read,
         ["long-tests.yml: tests"] = Read,
         ["long-tests.yml: trials"] = Read,

@@ -141,7 +141,7 @@ public sealed class GraphExportTests
             BastionSshCidr = "",
             VpcCidr = blocks[block],
         });
-        await configs.SampleAsync(async config =>
+        await configs.Seeded().SampleAsync(async config =>
         {
             var graph = await config.GraphAsync();
             Assert.Equal(graph.Resources.Count, graph.Resources.Select(resource => resource.Name).Distinct().Count());

@@ -14,7 +14,7 @@ public sealed class LifecycleRulesTests
     /// <summary>ECR counts pushes, not use. Whatever was pushed since, an image with a <c>keep-</c> tag stays.</summary>
     [Fact]
     public void Policy_OfThePipeline_NeverExpiresADeployedImage() =>
-        Gen.Select(Gen.Int[0, 200], Gen.Int[0, 4]).Sample((count, deployed) =>
+        Gen.Select(Gen.Int[0, 200], Gen.Int[0, 4]).Seeded().Sample((count, deployed) =>
         {
             var repository = Repository(count, i =>
                 i % 5 == deployed ? [ContentTag.Prefix + i, LifecyclePolicy.KeepTag($"{i}")] : [ContentTag.Prefix + i]);

@@ -72,7 +72,7 @@ public sealed class PartialAnswerTests(ITestOutputHelper output)
         async Task RepeatAsync(RecordedCall call, string sign)
         {
             using var http = new HttpMessageInvoker(new Playback(call.Exchanges, sign));
-            await tour.RepeatAsync(call, new(http, [cluster.Client.Nodes[0]], new() { RoundPause = TimeSpan.Zero }));
+            await tour.RepeatAsync(call, new(http, [cluster.Client.Nodes[0]], Patient.Client with { RoundPause = TimeSpan.Zero }));
         }
     }
 

@@ -14,8 +14,6 @@ internal sealed class RecordedCluster : IAsyncDisposable
 {
     public const string Password = "aPasswordOfThisTest";
 
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
-
     private readonly string _ca;
     private readonly HttpMessageInvoker _superuser;
 
@@ -29,10 +27,7 @@ internal sealed class RecordedCluster : IAsyncDisposable
         Nodes.Secrets["QUORUM_TLS_KEY"] = identity.KeyPem;
         Nodes.Secrets["ELASTIC_PASSWORD"] = Password;
         _superuser = LogIn("elastic");
-        Client = new(_superuser, [.. Nodes.Names.Select(name => new Uri($"https://{Nodes.Address(name)}:9200"))], new()
-        {
-            AttemptTimeout = Patience,
-        });
+        Client = new(_superuser, [.. Nodes.Names.Select(name => new Uri($"https://{Nodes.Address(name)}:9200"))], Patient.Client);
     }
 
     public SimulatedCluster Nodes { get; }

@@ -11,7 +11,7 @@ public sealed class ChangedTests
 
     [Fact]
     public void Changed_WhateverHappens_NamesEverythingThatIsOtherwiseNow() =>
-        Gen.Select(Gen.Int[0, Choices - 1], Gen.Int[0, 5], Gen.Int[0, 120]).Array[Steps].Sample(steps =>
+        Gen.Select(Gen.Int[0, Choices - 1], Gen.Int[0, 5], Gen.Int[0, 120]).Array[Steps].Seeded().Sample(steps =>
         {
             var world = new EcsWorld(slots: 4, options: new EcsOptions());
             var fates = 0;

@@ -177,7 +177,7 @@ public sealed class TaskTests
     }
 
     [Fact]
-    public void Seed_Same_SameHistory() => Gen.ULong.Sample(seed =>
+    public void Seed_Same_SameHistory() => Gen.ULong.Seeded().Sample(seed =>
     {
         static string History(ulong seed)
         {

@@ -8,7 +8,7 @@ public sealed class ElasticsearchClientTests : IDisposable
 {
     private static readonly ElasticsearchClientOptions Quick = new()
     {
-        AttemptTimeout = TimeSpan.FromSeconds(5),
+        AttemptTimeout = Patient.Limit,
         RoundPause = TimeSpan.FromMilliseconds(1),
         MaxAnswerBytes = 100_000,
     };

@@ -84,7 +84,8 @@ public sealed class PartialNodeListTests
         Assert.InRange(stillPartial, 1, 4999);
     }
 
-    private static ElasticsearchClient ClientOf(HttpMessageInvoker http) => new(http, [new Uri("http://es-a1.invalid:9200")]);
+    private static ElasticsearchClient ClientOf(
+        HttpMessageInvoker http) => new(http, [new Uri("http://es-a1.invalid:9200")], Patient.Client);
 
     private sealed class Canned(Func<string, (int Status, string Body)> answer) : HttpMessageHandler
     {

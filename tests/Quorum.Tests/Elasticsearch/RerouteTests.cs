@@ -15,7 +15,7 @@ public sealed class RerouteTests : HttpMessageHandler
     public async Task Reroute_OnAVersion_HasTheMetricOnlyOnVersion8(string version, bool hasMetric)
     {
         _version = version;
-        var client = new ElasticsearchClient(new(this, disposeHandler: false), [new("http://127.0.0.1:1")]);
+        var client = new ElasticsearchClient(new(this, disposeHandler: false), [new("http://127.0.0.1:1")], Patient.Client);
 
         await client.RetryFailedCopiesAsync(default);
 

@@ -31,7 +31,7 @@ public sealed class ContentTagTests
     /// <summary>Another order, other times, another umask and the line endings of a clone on Windows.</summary>
     [Fact]
     public void Compute_SameFilesOnAnotherMachine_SameTagAndArchive() =>
-        Trees.Sample(
+        Trees.Seeded().Sample(
             files =>
             {
                 using var one = Build(files);
@@ -50,7 +50,7 @@ public sealed class ContentTagTests
 
     [Fact]
     public void Compute_OneThingChanged_AnotherTag() =>
-        Gen.Select(Trees.Where(files => files.Length > 0), Gen.Int[0, 1000], Gen.Int[0, 2]).Sample(
+        Gen.Select(Trees.Where(files => files.Length > 0), Gen.Int[0, 1000], Gen.Int[0, 2]).Seeded().Sample(
             (files, pick, kind) =>
             {
                 var old = files[pick % files.Length];

@@ -33,7 +33,7 @@ public sealed class LastWordsTests
     public void Cause_OfAnyLog_IsShort() =>
         Gen.Int[0, Pieces.Length - 1].Select(index => Pieces[index]).Array[0, 9]
             .Select(parts => string.Concat(parts)).Array[0, 4]
-            .Sample(log => LastWords.Cause(log) is null or { Length: <= 400 }, seed: "000000000000", iter: 500, threads: 1);
+            .Seeded().Sample(log => LastWords.Cause(log) is null or { Length: <= 400 }, iter: 500, threads: 1);
 
     [Theory]
     [InlineData(2, "ERROR why")]

@@ -75,13 +75,13 @@ public sealed class MissingInstanceTests
         var whole = Answer(("StatusCode", "Failed"), ("StatusMessage", "a\nb"));
         var cuts = Gen.Select(Gen.Int[0, whole.Length], Gen.Int[0, whole.Length]);
 
-        await cuts.SampleAsync(
+        await cuts.Seeded().SampleAsync(
             async (from, to) =>
             {
                 using var aws = new AutoScaling(HttpStatusCode.OK, whole[..from] + whole[to..]);
                 Assert.Matches("^the .+$", (await aws.ReadAsync()).Why);
             },
-            seed: "000000000000", iter: 300, threads: 1);
+            iter: 300, threads: 1);
     }
 
     private static string Answer(params (string Name, string Value)[] activity)

@@ -101,7 +101,7 @@ public sealed class LifecyclePolicyTests
     public void Text_AnyHistory_NeverExpiresTheRunningOrTheRollbackImage()
     {
         var expired = 0;
-        Histories.Sample(
+        Histories.Seeded().Sample(
             history =>
             {
                 var world = new World(LifecyclePolicy.Text);

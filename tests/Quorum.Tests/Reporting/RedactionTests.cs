@@ -118,7 +118,7 @@ public sealed class RedactionTests : IDisposable
     [Fact]
     public void Secret_AnyText_IsGoneFromAnyTextAroundIt() =>
         Gen.Select(Gen.String[Gen.Char.AlphaNumeric, 8, 24], Gen.String[Gen.Char[' ', '/'], 0, 20], Gen.String[Gen.Char[' ', '/'], 0, 20])
-            .Sample(
+            .Seeded().Sample(
                 (secret, before, after) =>
         {
             var redaction = new Redaction();

@@ -13,7 +13,8 @@ public sealed class CutOffNodeTests
     {
         var goal = Make.Goal(3, 1);
         using var http = new HttpMessageInvoker(new FirstIsCutOff());
-        var client = new ElasticsearchClient(http, [.. goal.Slots.Select(slot => new Uri($"http://{slot.Name}.invalid:9200"))]);
+        var client = new ElasticsearchClient(
+            http, [.. goal.Slots.Select(slot => new Uri($"http://{slot.Name}.invalid:9200"))], Patient.Client);
 
         var seen = await new ClusterReader(client, goal, [], new ShardTable(), Make.Now).ReadAsync(default);
 

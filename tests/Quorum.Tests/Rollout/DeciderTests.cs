@@ -61,7 +61,7 @@ public sealed class DeciderTests
     /// <summary>Whatever the world looks like: a set that may be opened or stopped keeps every promise.</summary>
     [Fact]
     public void Choice_InAnyWorld_KeepsZonesVotersAndCopies() =>
-        Worlds.Sample(
+        Worlds.Seeded().Sample(
             world =>
             {
                 var all = Make.Goal(world.Zones, world.PerZone);

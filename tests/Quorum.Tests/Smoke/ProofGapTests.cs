@@ -15,7 +15,7 @@ public sealed class ProofGapTests
         var clock = new SetClock();
         var outages = new TunnelOutages(clock);
         using var http = new HttpMessageInvoker(new SocketsHttpHandler());
-        var node = new ElasticsearchClient(http, [new("http://es-a1:9200/")]);
+        var node = new ElasticsearchClient(http, [new("http://es-a1:9200/")], Patient.Client);
         var reader = new ProofReader(1, [node], [], new() { Outages = outages }, clock);
 
         // The first opening fails, and the second succeeds.
@@ -36,7 +36,7 @@ public sealed class ProofGapTests
     {
         var clock = new SetClock();
         using var http = new HttpMessageInvoker(new SocketsHttpHandler());
-        var client = new ElasticsearchClient(http, [new("http://es-a1:9200/")]);
+        var client = new ElasticsearchClient(http, [new("http://es-a1:9200/")], Patient.Client);
         var watcher = new ProofWatcher(client, new Dictionary<string, string>(), TimeSpan.FromSeconds(1), clock);
 
         Assert.Equal([true, false, true, false], ((int[])[60, 60, 59, 59]).Select(watcher.NeedsNames));

@@ -16,7 +16,7 @@ public sealed class CatchUpTests : HttpMessageHandler
 
     private readonly List<string> _steps = [];
 
-    private ElasticsearchClient Client => new(new(this, disposeHandler: false), [new("http://127.0.0.1:1")]);
+    private ElasticsearchClient Client => new(new(this, disposeHandler: false), [new("http://127.0.0.1:1")], Patient.Client);
 
     private CatchUp CatchUp =>
         new(Client, new(Client, new ManualClock(), new SynchronousProgress<StageProgress>(_ => { })), _ => _steps.Add("warned"), default);

@@ -290,7 +290,7 @@ public sealed class IndexMendTests : HttpMessageHandler
 
     private MendSite Site()
     {
-        var client = new ElasticsearchClient(new(this, disposeHandler: false), [new("http://127.0.0.1:1")]);
+        var client = new ElasticsearchClient(new(this, disposeHandler: false), [new("http://127.0.0.1:1")], Patient.Client);
         var seen = RestorePlanTests.Site("books", Has("9.2") ? "9.2.0" : "8.17.2");
         return new(client, seen, "prod", Has("slot-away") ? ["a", "b"] : ["a"], new IndexRestoreTests.HurriedClock());
     }

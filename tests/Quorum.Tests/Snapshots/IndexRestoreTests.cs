@@ -16,7 +16,7 @@ public sealed class IndexRestoreTests : HttpMessageHandler
     private readonly List<string> _shards = ["other 0 p UNASSIGNED x"];
     private string _settings = "{}";
 
-    private ElasticsearchClient Client => new(new(this, disposeHandler: false), [new("http://127.0.0.1:1")]);
+    private ElasticsearchClient Client => new(new(this, disposeHandler: false), [new("http://127.0.0.1:1")], Patient.Client);
 
     private static SynchronousProgress<StageProgress> Quiet => new(_ => { });
 

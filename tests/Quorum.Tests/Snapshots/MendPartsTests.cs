@@ -75,13 +75,13 @@ public sealed class MendPartsTests
         Assert.Empty(MendRecord.Parse(text, "another").Open);
 
         string[] fillers = ["", "null", "[]", "0"];
-        Gen.Select(Gen.Int[0, text.Length - 1], Gen.Int[0, 20], Gen.Int[0, 3]).Sample(
+        Gen.Select(Gen.Int[0, text.Length - 1], Gen.Int[0, 20], Gen.Int[0, 3]).Seeded().Sample(
             (at, length, instead) =>
             {
                 var damaged = text.Remove(at, Math.Min(length, text.Length - at)).Insert(at, fillers[instead]);
                 return MendRecord.Parse(damaged, "uuid").Open.All(open => $"{open}".Length > 0);
             },
-            seed: "0000000000a1", iter: 2000, threads: 1);
+            iter: 2000, threads: 1);
     }
 
     [Fact]
@@ -107,7 +107,7 @@ public sealed class MendPartsTests
 
     [Fact]
     public void RestoreRecord_WithListsOfAnyLength_FitsAndKeepsTheKeysFirst() =>
-        Gen.Select(Gen.Int[0, 300], Gen.Int[0, 100]).Sample(
+        Gen.Select(Gen.Int[0, 300], Gen.Int[0, 100]).Seeded().Sample(
             (keys, names) =>
             {
                 var record = new RestoreRecord(new string('r', 87), new string('s', 60), [], new string('u', 60))
@@ -122,7 +122,7 @@ public sealed class MendPartsTests
                 Assert.True(keys > 150 || stored.WorkingKeys is not null);
                 Assert.True(keys > 50 || names > 40 || stored is { Indices: not null, Earlier: not null });
             },
-            seed: "0000000000a1", iter: 300, threads: 1);
+            iter: 300, threads: 1);
 
     [Theory]
     [InlineData("", "")]

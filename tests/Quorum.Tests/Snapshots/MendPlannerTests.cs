@@ -308,7 +308,7 @@ public sealed class MendPlannerTests : HttpMessageHandler
 
     private Task<MendPlan> PlanAsync(string? named = null)
     {
-        var client = new ElasticsearchClient(new(this, disposeHandler: false), [new("http://127.0.0.1:1")]);
+        var client = new ElasticsearchClient(new(this, disposeHandler: false), [new("http://127.0.0.1:1")], Patient.Client);
         var site = new MendSite(client, _seen, "prod", [_slot], SystemClock.Instance) { ByCommands = _byCommands };
         var indices = _record.Open.Select(mend => mend.Index).Prepend("books").Distinct();
         return new MendPlanner(site, _record, new(client, "quorum", [.. _snapshots]), named).PlanAsync(indices, default);

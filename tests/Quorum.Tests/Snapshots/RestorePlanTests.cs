@@ -170,11 +170,11 @@ public sealed class RestorePlanTests
     public void Request_OfAnyText_IsRefusedOrTouchesNothingThatExists()
     {
         var text = Gen.String[Gen.Char["*+.-$\\blogs"], 0, 4];
-        Gen.Select(text, text.Null()).Sample(
+        Gen.Select(text, text.Null()).Seeded().Sample(
             (indices, prefix) => Record.Exception(() => Assert.DoesNotContain(
                 new RestorePlan(RestoreRequest.Read(indices: indices, prefix: prefix), Taken, Site("books")).Indices,
                 index => index.As is "books" or ".security-7")) is null or StageException,
-            seed: "0000000000a1", iter: 500, threads: 1);
+            iter: 500, threads: 1);
     }
 
     private static string Refusal(RestoreRequest request, SnapshotContent snapshot, RestoreSite site) =>

@@ -14,7 +14,7 @@ public sealed class RestoreProofTests : HttpMessageHandler
     [Fact]
     public async Task Indices_BeyondTheLimitOfOneRestore_AreOnlyCountedUnlessTheSnapshotHasTheirChecksum()
     {
-        var client = new ElasticsearchClient(new(this, disposeHandler: false), [new("http://127.0.0.1:1")]);
+        var client = new ElasticsearchClient(new(this, disposeHandler: false), [new("http://127.0.0.1:1")], Patient.Client);
         var checksum = SnapshotChecksums.Text(await IndexDigest.ReadAsync(client, "d", default));
         var notes = new JsonObject { [ElasticsearchClient.NotesKey] = new JsonObject { ["d"] = checksum } };
         var snapshot = RestorePlanTests.Taken with { Indices = [.. Documents.Keys], DataStreams = [], Metadata = notes };

@@ -80,9 +80,9 @@ public sealed class RestoredIndexRuleTests
     }
 
     [Fact]
-    public void Time_OfAnyText_IsReadOrIgnored() => Gen.String[Gen.Char["09dhms-. "], 0, 30].Sample(
+    public void Time_OfAnyText_IsReadOrIgnored() => Gen.String[Gen.Char["09dhms-. "], 0, 30].Seeded().Sample(
         text => !(LifecycleRule.SpanOf(text) < TimeSpan.Zero) && LifecycleRule.SpanOf($"9{text.Length}d") is not null,
-        seed: "0000000000a1", iter: 500, threads: 1);
+        iter: 500, threads: 1);
 
     [Fact]
     public void Drill_AmongIndicesAndStreams_TakesOneOfEachThatProvesMost()

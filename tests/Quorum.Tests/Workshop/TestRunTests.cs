@@ -48,6 +48,26 @@ public sealed class TestRunTests
     }
 
     [Fact]
+    public void Share_OfManyNamespaces_HasATestOfEach()
+    {
+        var tests = Enumerable.Range(0, 20).Select(id => new TestCase($"{id}", $"N{id / 2}.A.{id}", $"N{id / 2}.A")).ToList();
+
+        var share = TestPart.Parse("share").Of(tests, test => test);
+
+        Assert.Equal(tests.Select(test => test.Class).Distinct(), share.Select(test => test.Class));
+    }
+
+    [Fact]
+    public void FailedBefore_Lines_GiveTheirTestsTheSeedOrAreAllRefused()
+    {
+        TestCase[] tests = [new("1", "A.B(x: 1)", "A"), new("2", "A.B(x: 12)", "A")];
+
+        Assert.Equal([tests[0] with { Seed = 7 }], FailedBefore.Among(tests, ["# why", "", "7 A.B(x: 1)"]));
+        var refusal = Assert.Throws<StageException>(() => FailedBefore.Among(tests, ["7 A.B", "A.B(x: 1)", "-1 A.B(x: 1)", "7"]));
+        Assert.Matches("(?s)line 1.*line 2.*line 3.*line 4", refusal.Message);
+    }
+
+    [Fact]
     public void Share_OfAnyCommit_HasAFifthAndTheTestsOfEveryCommit()
     {
         var marked = new TestCase("a", "A.a", "A", new() { [Tier.EveryCommit] = ["it is important"] });

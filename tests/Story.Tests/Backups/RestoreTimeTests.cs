@@ -21,7 +21,7 @@ public sealed class RestoreTimeTests : Story
             foreach (var name in await Lab.SnapshotNamesAsync(Own)) counts.TryAdd(name, Lab.BookCount + round);
         }
 
-        var chance = new SeededRandom(CommitSeed.Value);
+        var chance = new SeededRandom(SampleSeed.Value);
         var frequent = (await Lab.SnapshotsAsync(Own)).FindAll(snapshot => $"{snapshot["metadata"]?["policy"]}" == "quorum-frequent");
         foreach (var (place, snapshot) in frequent.Index().Skip(1))
         {

@@ -69,7 +69,7 @@ public sealed class SnapshotLawTests(ITestOutputHelper output) : Story
 
     private async Task PlayAsync(int days, int daysBetweenRolls, ulong? seed = null)
     {
-        var chance = new SeededRandom(seed ?? CommitSeed.Value);
+        var chance = new SeededRandom(seed ?? SampleSeed.Value);
         Nodes.Model.ShardSnapshotFailed += (_, shard) => _partial.Add(shard.Snapshot.Uuid);
         await using var weather = await Weather.BeginAsync(Lab, chance.NextUInt64());
 

@@ -27,9 +27,9 @@ public sealed class WeatherLawTests
         RequireAsync(All.Single(each => each.Name == situation), slotsPerZone);
 
     [Fact]
-    public async Task Sample_OfThisCommit_GetsDoneAndNeverLeavesANodeDown()
+    public async Task Sample_OfThisSeed_GetsDoneAndNeverLeavesANodeDown()
     {
-        var chance = new SeededRandom(CommitSeed.Value);
+        var chance = new SeededRandom(SampleSeed.Value);
         var others = All.Where(each => each.Weight == 1).OrderBy(_ => chance.NextUInt64()).Take(2);
         foreach (var situation in others.Prepend(Situations.Named("deploy"))) await RequireAsync(situation, Small);
     }
@@ -41,9 +41,9 @@ public sealed class WeatherLawTests
         lab.Begin(TimeSpan.FromHours(12));
         await using var weather = WithoutIndices.Contains(situation.Name)
             ? Weather.AroundTheCluster(lab)
-            : await Weather.BeginAsync(lab, CommitSeed.Value);
+            : await Weather.BeginAsync(lab, SampleSeed.Value);
 
-        var last = await new ShortJobs(lab, CommitSeed.Value).FinishAsync(situation.Command);
+        var last = await new ShortJobs(lab, SampleSeed.Value).FinishAsync(situation.Command);
 
         Assert.DoesNotContain("WITHOUT A WRITE PROOF", lab.Printed);
         Assert.DoesNotContain("is still not finished", last.Output);

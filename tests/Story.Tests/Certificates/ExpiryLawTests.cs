@@ -22,9 +22,9 @@ public sealed class ExpiryLawTests
         RequireAsync(situation, hasCaKey, histories => histories);
 
     [Fact]
-    public Task Sample_OfThisCommit_IsRenewedByThePrintedCommands()
+    public Task Sample_OfThisSeed_IsRenewedByThePrintedCommands()
     {
-        var chance = new SeededRandom(CommitSeed.Value);
+        var chance = new SeededRandom(SampleSeed.Value);
         var situation = ExpirySituation.All.MinBy(_ => chance.NextUInt64())!.Name;
         var hasCaKey = chance.NextUInt64() % 2 == 0;
         return RequireAsync(situation, hasCaKey, all => all.OrderBy(_ => chance.NextUInt64()).Take(SampledHistories));

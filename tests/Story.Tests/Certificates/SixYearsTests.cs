@@ -16,7 +16,7 @@ public sealed class SixYearsTests(ITestOutputHelper output) : Story
     private const int StandardParameterBytes = 4096;
     private const string Diary = "diary";
 
-    private readonly Random _random = new((int)(CommitSeed.Value % int.MaxValue));
+    private readonly Random _random = new((int)(SampleSeed.Value % int.MaxValue));
     private readonly List<string> _followed = [];
     private HttpClient _application = null!;
     private int _written;

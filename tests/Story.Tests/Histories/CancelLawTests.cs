@@ -21,9 +21,9 @@ public sealed class CancelLawTests
         RequireAsync(situation, histories => histories);
 
     [Fact]
-    public Task Sample_OfThisCommit_StopsReportsAndLetsTheNextOneFinish()
+    public Task Sample_OfThisSeed_StopsReportsAndLetsTheNextOneFinish()
     {
-        var chance = new SeededRandom(CommitSeed.Value);
+        var chance = new SeededRandom(SampleSeed.Value);
         var situation = Names().MinBy(_ => chance.NextUInt64())!;
         return RequireAsync(situation, all => all.OrderBy(_ => chance.NextUInt64()).Take(SampledHistories));
     }

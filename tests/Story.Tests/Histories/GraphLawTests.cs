@@ -2,7 +2,7 @@ using Quorum.Models.Kernel;
 
 namespace Quorum.Stories.Histories;
 
-/// <summary>Plays <see cref="GraphTrial"/> on generated git graphs. The commit chooses the seeds.</summary>
+/// <summary>Plays <see cref="GraphTrial"/> on generated git graphs.</summary>
 public sealed class GraphLawTests
 {
     private const int MovesInASample = 5, Moves = 12;
@@ -36,7 +36,7 @@ public sealed class GraphLawTests
     private static async Task PlayAsync(int graph, int moves)
     {
         await using var lab = await Lab.OpenAsync(Crew.Start);
-        var trial = new GraphTrial(lab, new SeededRandom(CommitSeed.Value).Fork($"graph {graph}"));
+        var trial = new GraphTrial(lab, new SeededRandom(SampleSeed.Value).Fork($"graph {graph}"));
         var failure = await Record.ExceptionAsync(() => trial.PlayAsync(moves));
 
         TestContext.Current.TestOutputHelper!.WriteLine(string.Join('\n', trial.Moves));

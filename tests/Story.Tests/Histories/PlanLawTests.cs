@@ -3,7 +3,7 @@ using Quorum.Models.Kernel;
 
 namespace Quorum.Stories.Histories;
 
-/// <summary>Plays <see cref="PlanTrial"/>. The commit chooses the sample.</summary>
+/// <summary>Plays <see cref="PlanTrial"/>. The seed chooses the sample.</summary>
 public sealed class PlanLawTests
 {
     private const int HistoriesInASample = 8, FailuresShown = 3;
@@ -70,7 +70,7 @@ public sealed class PlanLawTests
 
     private static async Task PlayAsync(int most)
     {
-        var chance = new SeededRandom(CommitSeed.Value).Fork("plan");
+        var chance = new SeededRandom(SampleSeed.Value).Fork("plan");
         var (played, failures) = (0, new List<string>());
         foreach (var history in History.All.OrderBy(_ => chance.NextUInt64()).TakeWhile(_ => played < most))
         {

@@ -40,13 +40,13 @@ internal static class Team
             lab.World.Get<ParameterStore>().Delete(lab.Settings.ParameterPath + record);
     });
 
-    /// <summary>Plays each history in a lab of its own, in a circumstance that the commit's seed chooses.</summary>
+    /// <summary>Plays each history in a lab of its own, in a circumstance that the seed chooses.</summary>
     /// <param name="play">Returns false for a history that cannot happen, because Deploy refuses one of its commits.</param>
     /// <param name="most">So many histories are played, of those that can happen.</param>
     public static async Task PlayAsync<T>(string law, IEnumerable<History> histories, int most, Func<Lab, History, T, Task<bool>> play)
         where T : struct, Enum
     {
-        var chance = new SeededRandom(CommitSeed.Value).Fork(law);
+        var chance = new SeededRandom(SampleSeed.Value).Fork(law);
         var circumstances = Enum.GetValues<T>();
         var (played, failures) = (0, new List<string>());
         foreach (var history in histories.OrderBy(_ => chance.NextUInt64()).TakeWhile(_ => played < most))

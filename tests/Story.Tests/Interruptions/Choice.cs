@@ -10,24 +10,21 @@ internal sealed class Choice(string text)
 {
     public const string All = "all", Share = "share", Sample = "sample";
 
-    /// <summary>A share has one of every so many situations, and one of every so many of their points.</summary>
-    private const int SituationTurns = 3, PointTurns = 20;
+    /// <summary>A share has every situation, and one of every so many of its points.</summary>
+    private const int PointTurns = 60;
 
     private readonly string[][] _names = [.. text.Split('+').Select(name => name.Split(':', 2))];
 
     public IEnumerable<string> Names => text switch
     {
-        All or Sample => Situations.All.Select(situation => situation.Name),
-        Share => Situations.All.OrderBy(situation => situation.Weight)
-            .Where((_, place) => CommitSeed.HasTurn(place, SituationTurns))
-            .Select(situation => situation.Name),
+        All or Share or Sample => Situations.All.Select(situation => situation.Name),
         _ => _names.Select(name => name[0]).Distinct(),
     };
 
     public List<Point> Among(List<Point> points, Situation situation)
     {
         if (text == All) return points;
-        if (text == Share) return Sampled(points, situation, count: 1 + points.Count / PointTurns);
+        if (text == Share) return Sampled([.. points.Where(IsInTheWork)], situation, count: 1 + points.Count / PointTurns);
         if (text == Sample) return Sampled([.. points.Where(IsInTheWork)], situation, count: 1);
 
         var names = _names.Where(name => name[0] == situation.Name).ToList();
@@ -41,7 +38,7 @@ internal sealed class Choice(string text)
 
     private static List<Point> Sampled(List<Point> points, Situation situation, int count)
     {
-        var chance = new SeededRandom(CommitSeed.Value).Fork(situation.Name);
+        var chance = new SeededRandom(SampleSeed.Value).Fork(situation.Name);
         return [.. points.OrderBy(_ => chance.NextUInt64()).Take(count)];
     }
 }

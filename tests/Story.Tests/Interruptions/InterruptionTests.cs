@@ -25,9 +25,9 @@ public sealed class InterruptionTests
         Law.RequireAsync(Situations.Named(situation), Chosen);
 
     [Fact]
-    public async Task Sample_OfThisCommit_EndsAsWithoutTheInterruption()
+    public async Task Sample_OfThisSeed_EndsAsWithoutTheInterruption()
     {
-        var chance = new SeededRandom(CommitSeed.Value);
+        var chance = new SeededRandom(SampleSeed.Value);
         foreach (var situation in Situations.All.OrderBy(_ => chance.NextUInt64()).Take(SampledSituations))
             await Law.RequireAsync(situation, new(Choice.Sample));
     }

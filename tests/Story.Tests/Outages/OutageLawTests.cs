@@ -43,9 +43,9 @@ public sealed class OutageLawTests
         PlayAsync(Outage.Named(outage), ofAZone, lasts, inARoll);
 
     [Fact]
-    public async Task Sample_OfThisCommit_IsNamedAndEndsInThreeWholeZones()
+    public async Task Sample_OfThisSeed_IsNamedAndEndsInThreeWholeZones()
     {
-        var chance = new SeededRandom(CommitSeed.Value);
+        var chance = new SeededRandom(SampleSeed.Value);
         foreach (var (outage, ofAZone, lasts, inARoll) in All.OrderBy(_ => chance.NextUInt64()).Take(Sampled))
             await PlayAsync(Outage.Named(outage), ofAZone, lasts, inARoll);
     }

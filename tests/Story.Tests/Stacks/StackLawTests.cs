@@ -8,7 +8,7 @@ using Quorum.Provisioning;
 
 namespace Quorum.Stories.Stacks;
 
-/// <summary>Plays <see cref="StackTrial"/>. The commit chooses the sample.</summary>
+/// <summary>Plays <see cref="StackTrial"/>. The seed chooses the sample.</summary>
 public sealed class StackLawTests
 {
     private const int PointsInASample = 6, FailuresShown = 3;
@@ -23,7 +23,7 @@ public sealed class StackLawTests
 
     [Fact]
     public Task Change_BrokenAtSomeResources_IsFinishedByThePrintedCommand() =>
-        PlayAsync(StackChange.All[CommitSeed.Value % (ulong)StackChange.All.Length].Name, PointsInASample);
+        PlayAsync(StackChange.All[SampleSeed.Value % (ulong)StackChange.All.Length].Name, PointsInASample);
 
     [Theory]
     [InlineData("first-run")]
@@ -84,7 +84,7 @@ public sealed class StackLawTests
         var change = StackChange.All.Single(each => each.Name == name);
         await using var lab = await Lab.OpenAsync(change.Shape);
         var trial = await StackTrial.BeginAsync(lab, change);
-        var chance = new SeededRandom(CommitSeed.Value).Fork(name);
+        var chance = new SeededRandom(SampleSeed.Value).Fork(name);
         var points = all(trial).OrderBy(_ => chance.NextUInt64()).Take(most).ToList();
         Assert.NotEmpty(points);
 

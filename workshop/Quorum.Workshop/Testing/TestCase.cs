@@ -9,6 +9,12 @@ internal sealed record TestCase(string ID, string DisplayName, string Class, Dic
 
     public string Tier => Values(Tiers.Name).FirstOrDefault(Tiers.Test);
 
+    /// <summary>The tests of one capability share a namespace.</summary>
+    public string Namespace => string.Join('.', Class.Split('.')[..^1]);
+
+    /// <summary>The seed with which it has failed before. Null means the seed of the run.</summary>
+    public ulong? Seed { get; init; }
+
     /// <summary>Its name for <c>--trials</c>. It is null unless the test needs a Docker engine.</summary>
     public string? Trial => Values("Trial").FirstOrDefault();
 

@@ -1,6 +1,5 @@
 using System.Globalization;
 using Quorum.Foundation;
-using Seed = Quorum.Testing.CommitSeed;
 
 namespace Quorum.Workshop.Testing;
 
@@ -12,15 +11,15 @@ internal sealed record TestPart(int Number, int Count)
 
     public static TestPart Whole { get; } = new(1, 1);
 
-    /// <summary>A commit's share also has the tests that every commit plays.</summary>
+    /// <summary>The share also has the tests that are marked for every commit, and a test of each namespace.</summary>
     public bool IsAShare { get; private init; }
 
-    /// <param name="text">As in <c>2/5</c>, or <c>share</c> for the part that the commit chooses. Null means the whole.</param>
+    /// <param name="text">As in <c>2/5</c>, or <c>share</c> for the part that CI runs. Null means the whole.</param>
     /// <exception cref="InputException">It is something else.</exception>
     public static TestPart Parse(string? text)
     {
         if (text is null) return Whole;
-        if (text == "share") return new(1 + (int)(Seed.Value % Shares), Shares) { IsAShare = true };
+        if (text == "share") return new(1, Shares) { IsAShare = true };
 
         var numbers = text.Split('/').Select(word => int.TryParse(word, NumberStyles.None, null, out var number) ? number : 0).ToList();
         if (numbers is [> 0 and var part, <= MostParts and var count] && part <= count) return new(part, count);
@@ -46,6 +45,11 @@ internal sealed record TestPart(int Number, int Count)
             loads[lightest] += group.Weight;
             if (lightest + 1 == Number) own.UnionWith(group.Items);
         }
+
+        var untouched = items.GroupBy(item => testOf(item).Namespace).Where(tests => IsAShare && !own.Overlaps(tests));
+        foreach (var tests in untouched)
+            own.Add(tests.OrderBy(item => testOf(item).DisplayName, StringComparer.Ordinal).MinBy(item => testOf(item).Weight)!);
+
         return [.. items.Where(own.Contains)];
     }
 }

@@ -29,7 +29,10 @@ internal sealed class TestRun(string root, string label, Action<string> say)
     /// <summary>The tests start the build so often that machine code for it pays.</summary>
     public bool Precompiles { get; init; }
 
-    public Dictionary<string, string> Variables { get; } = new() { [CommitSeed.Variable] = $"{CommitSeed.Value}" };
+    /// <summary>The run also has the cases of <see cref="FailedBefore"/>.</summary>
+    public bool RepeatsFailures { get; init; }
+
+    public Dictionary<string, string> Variables { get; } = new() { [SampleSeed.Variable] = $"{SampleSeed.Value}" };
 
     /// <summary>Is told each result at once.</summary>
     public Action<TestResult>? Ended { get; init; }
@@ -49,12 +52,20 @@ internal sealed class TestRun(string root, string label, Action<string> say)
         return [.. programs.Zip(lists).SelectMany(each => each.Second.Select(test => (each.First, test)))];
     }
 
+    /// <summary>Returns the cases that have failed before. One with the seed of this run needs no process of its own.</summary>
+    public IEnumerable<(TestProgram Program, TestCase Test)> FailuresAmong(List<(TestProgram Program, TestCase Test)> all) =>
+        from test in FailedBefore.Among(all.Select(each => each.Test), File.ReadLines(Path.Combine(root, FailedBefore.FileName)))
+        join listed in all on test.ID equals listed.Test.ID
+        select test.Seed == SampleSeed.Value ? listed : (listed.Program, test);
+
     public async Task<TestReport> RunAsync(IEnumerable<(TestProgram Program, TestCase Test)> chosen, CancellationToken cancellation)
     {
         using var build = new PrecompiledBuild(root);
         if (Precompiles) await TimeAsync("precompile", () => build.TryCompileAsync(say));
 
-        var parts = chosen.GroupBy(each => each.Program, each => each.Test).SelectMany(tests => Split(tests.Key, [.. tests]));
+        var parts = chosen
+            .GroupBy(each => (each.Program, each.Test.Seed), each => each.Test)
+            .SelectMany(tests => Split(tests.Key.Program, [.. tests]));
         var options = new ParallelOptions { MaxDegreeOfParallelism = AtOnce, CancellationToken = cancellation };
         await Parallel.ForEachAsync(parts, options, RunPartAsync);
         return new([.. _results]);
@@ -81,13 +92,22 @@ internal sealed class TestRun(string root, string label, Action<string> say)
         if (Environment.GetEnvironmentVariable("QUORUM_COMPILED") == "1") return;
 
         say($"compiling {project}");
-        var (exit, output) = await DotNet.RunAsync(root, "build", project, "-nologo", "-v", "q", "-clp:NoSummary;ErrorsOnly");
+
+        // With another choice than build.sh has made, the build's own projects would be compiled again.
+        var analyzers = File.Exists(Path.Combine(root, ".nuke", "temp", "analyzers")) ? "-p:RunAnalyzers=true" : "-p:RunAnalyzers=false";
+        var (exit, output) = await DotNet.RunAsync(root, "build", project, analyzers, "-nologo", "-v", "q", "-clp:NoSummary;ErrorsOnly");
         if (exit != 0) throw new StageException($"The tests do not compile:{Environment.NewLine}{output}", "fix the compiler errors above");
     }
 
     private IEnumerable<Part> Split(TestProgram program, List<TestCase> tests)
     {
         var name = $"{program.Project}{label}";
+        if (tests[0].Seed is { } seed)
+        {
+            var variables = new Dictionary<string, string>(Variables) { [SampleSeed.Variable] = $"{seed}" };
+            return [new($"{name}.seed-{seed}", new(root, program.Project, variables), tests)];
+        }
+
         if (program.Project != Stories || AtOnce == 1) return [new(name, program, tests)];
 
         var cores = Environment.ProcessorCount;

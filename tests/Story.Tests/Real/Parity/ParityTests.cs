@@ -23,7 +23,7 @@ internal static class ParityTests
     public static readonly RealTrial Share = new(
         "parity-share",
         "parity, for restores, logins, and a share of the routes that read",
-        lab => SameAnswersAsync(lab, (route, place) => route.Reads && CommitSeed.HasTurn(place, Turns)));
+        lab => SameAnswersAsync(lab, (route, place) => route.Reads && SampleSeed.HasTurn(place, Turns)));
 
     private static async Task<Sight> SameAnswersAsync(Lab lab, Func<SimulatedRoute, int, bool> isPlayed)
     {

@@ -1,0 +1,19 @@
+using CsCheck;
+
+namespace Quorum.Testing;
+
+internal static class SeededCases
+{
+    /// <summary>Makes all cases follow from <see cref="SampleSeed"/>. CsCheck's own seed decides only the first one.</summary>
+    public static Gen<T> Seeded<T>(this Gen<T> cases) => new FromTheSeed<T>(cases);
+
+    private sealed class FromTheSeed<T>(Gen<T> cases) : Gen<T>
+    {
+        private readonly PCG _chance = new(1, SampleSeed.Value);
+
+        public override T Generate(PCG pcg, Size? min, out Size size)
+        {
+            lock (_chance) return cases.Generate(_chance, min, out size);
+        }
+    }
+}

@@ -1,0 +1,28 @@
+using System.Globalization;
+using Quorum.Foundation;
+
+namespace Quorum.Workshop.Testing;
+
+/// <summary>Reads the list of cases that have failed before. <c>Test</c> runs them, whatever their tier is.</summary>
+internal static class FailedBefore
+{
+    public const string FileName = "tests/cases/failed-before.txt";
+
+    /// <param name="lines">Each is a comment, or has a seed and the name of a test.</param>
+    /// <exception cref="StageException">A line names no test, for example because that test was renamed.</exception>
+    public static List<TestCase> Among(IEnumerable<TestCase> tests, IEnumerable<string> lines)
+    {
+        var byName = tests.Where(test => test.Trial is null).ToLookup(test => test.DisplayName);
+        var (cases, problems) = (new List<TestCase>(), new List<string>());
+        foreach (var (index, line) in lines.Select(line => line.Trim()).Index().Where(line => line.Item is not ("" or ['#', ..])))
+        {
+            var words = line.Split(' ', 2);
+            if (words is [var seed, var name] && ulong.TryParse(seed, NumberStyles.None, null, out var number) && byName.Contains(name))
+                cases.AddRange(byName[name].Select(test => test with { Seed = number }));
+            else
+                problems.Add($"{FileName}, line {index + 1}: expected a seed and the full name of a test that needs no real nodes.");
+        }
+
+        return problems is [] ? cases : throw new StageException(string.Join('\n', problems), "copy both from the run that failed");
+    }
+}
