@@ -11,5 +11,7 @@ internal static class RuntimeTuning
         ["DOTNET_EnableWriteXorExecute"] = "0",
         // An idle thread that spins takes its core from a process that has work.
         ["DOTNET_ThreadPool_UnfairSemaphoreSpinLimit"] = "0",
+        // A graph or a state is larger than the usual 85 KB, and every few of those would cause a full collection.
+        ["DOTNET_GCLOHThreshold"] = "0x200000",
     };
 }

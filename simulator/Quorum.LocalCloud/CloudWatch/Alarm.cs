@@ -43,7 +43,10 @@ public sealed record Alarm(
     public string Judge(IReadOnlyList<IReadOnlyDictionary<string, double>> reports)
     {
         var (each, periods) = (ReportsOfAPeriod, PeriodsOfReports);
-        var breaches = Enumerable.Range(0, periods).Select(period => Breaches(reports.SkipLast(period * each).TakeLast(each))).ToList();
+        var breaches = Enumerable.Range(0, periods)
+            .Select(period => Math.Max(0, reports.Count - period * each))
+            .Select(end => Breaches(reports.Take(end).Skip(end - each)))
+            .ToList();
         return breaches.TrueForAll(breach => breach is null) ? "INSUFFICIENT_DATA" : breaches.Contains(false) ? "OK" : "ALARM";
     }
 

@@ -1,4 +1,5 @@
 using System.IO.Enumeration;
+using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 
@@ -12,6 +13,9 @@ public enum Ruling { Allowed, NotAllowed, ExplicitlyDenied }
 /// </summary>
 public static class PolicyEvaluator
 {
+    /// <summary>Each call of a role is judged by all its policies, so a policy is parsed only once.</summary>
+    private static readonly ConditionalWeakTable<string, IEnumerable<JsonObject>> Parsed = [];
+
     /// <param name="documents">Policies of one identity, or the trust of one role, as JSON text.</param>
     /// <param name="context">Condition key → value, e.g. <c>aws:PrincipalArn</c>; a key that is absent matches nothing.</param>
     /// <param name="principal">For a trust policy: who asks, as ARNs that it may be named by; null for an identity's own policies.</param>
@@ -23,7 +27,7 @@ public static class PolicyEvaluator
         IReadOnlyCollection<string>? principal = null)
     {
         var allowed = false;
-        foreach (var statement in documents.SelectMany(Statements))
+        foreach (var statement in documents.SelectMany(document => Parsed.GetValue(document, Statements)))
         {
             var deny = (string?)statement["Effect"] == "Deny";
             if (!Covers(statement, "Action", action, ignoreCase: true)) continue;

@@ -98,7 +98,8 @@ internal static class ClusterFolder
 
             // An oversized file is still read in part, to report what else is wrong with it.
             var most = listed.Kind.MaxBytes;
-            var bytes = reader.ReadBytes(4 * most);
+            var length = reader.BaseStream is { CanSeek: true, Length: > 0 and var known } ? known : long.MaxValue;
+            var bytes = reader.ReadBytes((int)Math.Min(length, 4 * most));
             if (bytes.Length > most) RefuseIfLegacyTemplate(listed, bytes, findings);
             return TextFile.Read(path, bytes, findings, most);
         }
