@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Quorum.Access;
 using Quorum.Clients.Access;
 using Quorum.Clients.Aws;
@@ -24,7 +25,7 @@ internal sealed class ClusterConnections(StageContext context, InfraOutputs infr
     /// <summary>A tunnel gets twice the time of a direct request, because a session may have to start first.</summary>
     private static readonly TimeSpan TunnelAttempt = TimeSpan.FromSeconds(20);
 
-    private readonly Dictionary<ClusterUse, ClusterLogin?> _logins = [];
+    private readonly ConcurrentDictionary<ClusterUse, ClusterLogin?> _logins = [];
     private readonly List<(ClusterLogin? Login, HttpMessageInvoker Http)> _shared = [];
     private readonly RegisteredSlots _registered = new(context.EcsCluster);
 
@@ -75,7 +76,7 @@ internal sealed class ClusterConnections(StageContext context, InfraOutputs infr
         if (named.Count == 0 || !MayChoose) return named;
 
         await context.Tunnels.ChooseAsync(named[0].HostName, context.Say, cancellation);
-        if (!ByCommands) _shared.Clear();
+        if (!ByCommands) ForgetShared();
         return named;
     }
 
@@ -87,8 +88,7 @@ internal sealed class ClusterConnections(StageContext context, InfraOutputs infr
         if (_logins.TryGetValue(use, out var known)) return known;
 
         var login = await secrets.Logins.ReadAsync(use, cancellation);
-        _logins[use] = login;
-        return login;
+        return _logins.GetOrAdd(use, login);
     }
 
     /// <summary>Every client of the cluster is made here.</summary>
@@ -109,7 +109,7 @@ internal sealed class ClusterConnections(StageContext context, InfraOutputs infr
     public void Forget()
     {
         _logins.Clear();
-        _shared.Clear();
+        ForgetShared();
     }
 
     /// <summary>
@@ -186,11 +186,19 @@ internal sealed class ClusterConnections(StageContext context, InfraOutputs infr
 
     private HttpMessageInvoker Shared(ClusterLogin? login)
     {
-        var known = _shared.Find(each => each.Login == login).Http;
-        if (known is not null) return known;
+        lock (_shared)
+        {
+            var known = _shared.Find(each => each.Login == login).Http;
+            if (known is not null) return known;
 
-        var http = Announcing(ReachOrRescue(login));
-        _shared.Add((login, http));
-        return http;
+            var http = Announcing(ReachOrRescue(login));
+            _shared.Add((login, http));
+            return http;
+        }
+    }
+
+    private void ForgetShared()
+    {
+        lock (_shared) _shared.Clear();
     }
 }

@@ -39,7 +39,7 @@ public sealed class ProvisionedCluster(StageContext context, InfraOutputs infra)
 
     internal ClusterSecrets Secrets { get; } = new(context, infra);
 
-    internal ClusterConnections Connections => field ??= new(context, Infra, Secrets);
+    internal ClusterConnections Connections => LazyInitializer.EnsureInitialized(ref field, () => new(context, Infra, Secrets));
 
     internal ClusterStatusReader Status => new(context, this);
 

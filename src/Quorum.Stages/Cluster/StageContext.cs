@@ -38,9 +38,9 @@ public sealed class StageContext(QuorumSettings settings, IClock clock) : IDispo
 
     public AwsClients Aws { get; internal init; } = new(settings);
 
-    public UpgradeCheck Upgrade => field ??= new(this);
+    public UpgradeCheck Upgrade => LazyInitializer.EnsureInitialized(ref field, () => new(this));
 
-    internal ClusterLock Lock => field ??= new(this);
+    internal ClusterLock Lock => LazyInitializer.EnsureInitialized(ref field, () => new(this));
 
     internal BastionLookup Bastion => LazyInitializer.EnsureInitialized(
         ref field, () => new(Aws.Ec2, Aws.Ssm, Settings.ClusterName, Clock) { WhyMissing = WhyNoBastionAsync });

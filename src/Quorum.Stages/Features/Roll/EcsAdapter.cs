@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using Amazon.ECS;
 using Amazon.ECS.Model;
@@ -18,8 +19,8 @@ public sealed class EcsAdapter(IAmazonECS ecs, string cluster, SlotLogs logs, IC
 
     private readonly EcsClusterReader _cluster = new(ecs, cluster);
     private readonly FailedStarts _failedStarts = new(new(ecs, cluster), logs, clock);
-    private readonly Dictionary<string, (ElasticsearchVersion, SlotRoles?)> _revisions = [];
-    private readonly Dictionary<string, SlotService> _seen = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, (ElasticsearchVersion, SlotRoles?)> _revisions = [];
+    private readonly ConcurrentDictionary<string, SlotService> _seen = new(StringComparer.Ordinal);
     private Dictionary<string, string?> _readySlots = [];
     private Goal? _goal;
     private DateTimeOffset _instancesAt = DateTimeOffset.MinValue;

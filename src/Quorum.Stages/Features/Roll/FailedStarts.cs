@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Amazon.ECS.Model;
 using Quorum.Aws;
 using Quorum.Clients.Aws;
@@ -23,7 +24,7 @@ internal sealed class FailedStarts(EcsClusterReader cluster, SlotLogs logs, IClo
 
     private static readonly TimeSpan FirstWait = TimeSpan.FromSeconds(3), Pause = TimeSpan.FromSeconds(1);
 
-    private readonly Dictionary<string, (string? Cause, bool IsFinal)> _byTask = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, (string? Cause, bool IsFinal)> _byTask = new(StringComparer.Ordinal);
 
     public async Task<SlotService> ExplainAsync(Service service, SlotService view, CancellationToken cancellation)
     {
