@@ -38,8 +38,7 @@ public sealed partial class ElasticsearchClient
         {
             ["remove"] = new JsonObject { ["index"] = index, ["alias"] = alias },
         });
-        var body = new JsonObject { ["actions"] = new JsonArray([.. actions]) };
-        return ChangeAsync(HttpMethod.Post, "/_aliases", body, cancellation);
+        return ChangeAliasesAsync(actions, cancellation);
     }
 
     private sealed record WireResolved(List<WireAlias> Aliases, List<WireStream> DataStreams);

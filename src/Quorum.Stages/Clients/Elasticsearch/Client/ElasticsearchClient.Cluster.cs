@@ -226,7 +226,10 @@ public sealed partial class ElasticsearchClient
     {
         var cancel = new JsonObject { ["cancel"] = new JsonObject { ["index"] = index, ["shard"] = shard, ["node"] = nodeId } };
         var commands = new JsonObject { ["commands"] = new JsonArray(cancel) };
-        await ChangeAsync(HttpMethod.Post, await ReroutePathAsync(cancellation), commands, cancellation);
+        var path = await ReroutePathAsync(cancellation);
+
+        // It is sent once: by the time of a repeat the move may have ended, and the cancel would remove a started replica.
+        await _transport.SendAsync(new(HttpMethod.Post, path, MayRepeat: false) { Body = Json(commands) }, cancellation);
     }
 
     private sealed record WireNodes<T>(Dictionary<string, T> Nodes, [property: JsonPropertyName("_nodes")] WireCount? Header = null);

@@ -56,10 +56,17 @@ public sealed partial class ElasticsearchClient
     }
 
     /// <summary>Carries out all the actions in one step.</summary>
-    internal Task ChangeAliasesAsync(IEnumerable<JsonObject> actions, CancellationToken cancellation)
+    internal async Task ChangeAliasesAsync(IEnumerable<JsonObject> actions, CancellationToken cancellation)
     {
         var body = new JsonObject { ["actions"] = new JsonArray([.. actions.Select(action => action.DeepClone())]) };
-        return ChangeAsync(HttpMethod.Post, "/_aliases", body, cancellation);
+        try
+        {
+            await ChangeAsync(HttpMethod.Post, "/_aliases", body, cancellation);
+        }
+        catch (ElasticsearchException gone) when (gone.Type == "aliases_not_found_exception")
+        {
+            // Every action removes an alias that is gone already, as it is when the request was repeated.
+        }
     }
 
     /// <summary>7.17 tells the numbers of a hidden index only when it is named.</summary>
