@@ -30,6 +30,11 @@ public interface IElasticsearchPort
     /// <returns>A snapshot with <see cref="ClusterSnapshot.Unread"/> set when it cannot be read.</returns>
     ValueTask<ClusterSnapshot> ReadAsync(Goal goal, EcsSnapshot ecs, CancellationToken cancellation);
 
+    /// <summary>Reads only what a roll must undo at its end, and adds it to the snapshot of a poll that has failed.</summary>
+    /// <param name="withAllocation">Whether the allocation setting is needed besides the shutdown records.</param>
+    internal ValueTask<ClusterSnapshot> ReadSuppressionAsync(
+        Goal goal, ClusterSnapshot unread, bool withAllocation, CancellationToken cancellation) => new(unread);
+
     /// <summary>Asks the slot's node itself, and no other.</summary>
     /// <returns>The uuid of the cluster whose elected master it follows; null when it follows none, or does not tell.</returns>
     ValueTask<string?> ClusterOfAsync(Goal goal, int slot, CancellationToken cancellation) => default;

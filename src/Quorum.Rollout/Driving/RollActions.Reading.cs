@@ -52,6 +52,20 @@ internal sealed partial class RollActions
         return new Observation(now, _ecs, _cluster, record, _bootstrapped, Memory) { Instances = _instances };
     }
 
+    /// <summary>
+    /// A poll fails when any of its reads does, and then shows no restart records. They are read separately in that case,
+    /// because a record that stays keeps its node out of the load balancer.
+    /// </summary>
+    public async ValueTask<Observation> ObserveForCleanUpAsync()
+    {
+        var observed = await ObserveAsync(Reads.Both, CancellationToken.None);
+        if (observed.Cluster.Unread is null) return observed;
+
+        var withAllocation = observed.Record.AllocationSet;
+        var cluster = await world.Elasticsearch.ReadSuppressionAsync(Goal, observed.Cluster, withAllocation, CancellationToken.None);
+        return observed with { Cluster = cluster };
+    }
+
     /// <summary>A standstill outlasts the preparation of a set, but none begins while copies are held back on purpose.</summary>
     private DateTimeOffset? StuckSince(DateTimeOffset now)
     {

@@ -154,8 +154,12 @@ public sealed class RollDriver(RollWorld world, Policy policy)
         {
             try
             {
-                var observed = await _actions.ObserveAsync(Reads.Both, CancellationToken.None);
+                var observed = await _actions.ObserveForCleanUpAsync();
                 if (Decider.CleanUp(observed, _actions.Goal, policy) is not { } cleaning) break;
+
+                // A poll that times out can outlast the lock, and the records may be another runner's by then.
+                if (observed.Cluster.Unread is not null && await FindLockLostAsync(cleaning) is { } lost) return lost;
+
                 await _actions.DoAsync(observed, cleaning);
             }
             catch (TransientPortException trouble)

@@ -116,6 +116,10 @@ internal static class InnerRoll
             return new Marks(cluster, goal).Hidden(leaving);
         }
 
+        ValueTask<ClusterSnapshot> IElasticsearchPort.ReadSuppressionAsync(
+            Goal goal, ClusterSnapshot unread, bool withAllocation, CancellationToken cancellation) =>
+            port.ReadSuppressionAsync(goal, unread, withAllocation, cancellation);
+
         public ValueTask<string?> ClusterOfAsync(Goal goal, int slot, CancellationToken cancellation) =>
             port.ClusterOfAsync(goal, slot, cancellation);
 

@@ -41,6 +41,9 @@ internal sealed class Conditions(VirtualClock clock)
     /// <summary>How many listings of shards lack their numbers before each whole one. A real one does when a shard relocates.</summary>
     public int BlankShardListings { get; set; }
 
+    /// <summary>Chooses the calls, such as <c>GET /_nodes</c>, that take effect but whose answer never arrives.</summary>
+    public Predicate<string>? LosesAnswer { get; set; }
+
     /// <summary>How many calls AWS has refused for their rate.</summary>
     public int Throttled { get; private set; }
 
@@ -85,6 +88,9 @@ internal sealed class Conditions(VirtualClock clock)
     public async Task CarryAsync(HttpRequestMessage request, byte[] body, HttpResponseMessage answer, CancellationToken cancellation)
     {
         if (!IsOfACommand) return;
+
+        if (LosesAnswer?.Invoke($"{request.Method} {request.RequestUri!.AbsolutePath}") == true)
+            throw new HttpRequestException(HttpRequestError.ResponseEnded, "Connection reset");
 
         var isToANode = request.RequestUri!.Port == TaskDefinitionSpec.HttpPort;
         var read = answer.Content.Headers.ContentLength ?? 0;

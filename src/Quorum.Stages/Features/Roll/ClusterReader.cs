@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
 using Quorum.Clients.Elasticsearch;
 using Quorum.Elasticsearch;
 using Quorum.Roll;
@@ -9,7 +11,7 @@ namespace Quorum.Features.Roll;
 /// <summary>Reads everything from Elasticsearch that one decision needs. Optional parts that cannot be read are noted as missing.</summary>
 /// <param name="slotOfId">Node ids seen so far, because an absent node is named only by its id.</param>
 internal sealed class ClusterReader(
-    ElasticsearchClient client, Goal goal, Dictionary<string, int> slotOfId, ShardTable table, DateTimeOffset at)
+    ElasticsearchClient client, Goal goal, ConcurrentDictionary<string, int> slotOfId, ShardTable table, DateTimeOffset at)
 {
     private readonly List<string> _missing = [];
 
@@ -22,6 +24,19 @@ internal sealed class ClusterReader(
             if (snapshot.Unread is null || tries == ClusterAnswers.Tries) return snapshot;
             await client.TurnToAnotherAsync(cancellation);
         }
+    }
+
+    /// <inheritdoc cref="IElasticsearchPort.ReadSuppressionAsync"/>
+    public async Task<ClusterSnapshot> ReadSuppressionAsync(ClusterSnapshot unread, bool withAllocation, CancellationToken cancellation)
+    {
+        // Without a master nothing can be deleted, and each call would only wait for its timeout.
+        if (await client.WhyAwayAsync(cancellation) is not null) return unread;
+
+        return unread with
+        {
+            ShutdownRecords = RecordsOf(await Optional("node shutdown", client.ShutdownsAsync(cancellation))),
+            Allocation = withAllocation ? AllocationOf(await client.SettingsAsync(cancellation)) : unread.Allocation,
+        };
     }
 
     private async Task<ClusterSnapshot> ReadOnceAsync(CancellationToken cancellation)
@@ -71,18 +86,8 @@ internal sealed class ClusterReader(
             ForeignVoters = foreign,
             AbsentVoters = absent,
             VotingExclusions = [.. voting.Exclusions],
-            ShutdownRecords =
-            [
-                .. (shutdowns ?? []).Select(record => new Rollout.ShutdownRecord(
-                    record.NodeId, slotOfId.GetValueOrDefault(record.NodeId, ClusterSnapshot.Foreign), record.Type, record.Reason)),
-            ],
-            Allocation = settings.Effective("cluster.routing.allocation.enable") switch
-            {
-                "primaries" => AllocationEnable.Primaries,
-                "new_primaries" => AllocationEnable.NewPrimaries,
-                "none" => AllocationEnable.None,
-                _ => AllocationEnable.All,
-            },
+            ShutdownRecords = RecordsOf(shutdowns),
+            Allocation = AllocationOf(settings),
             StuckSettings =
             [
                 .. from name in settings.Persistent.Keys.Union(settings.Transient.Keys)
@@ -101,6 +106,20 @@ internal sealed class ClusterReader(
             ],
         };
     }
+
+    private ImmutableArray<Rollout.ShutdownRecord> RecordsOf(IReadOnlyList<Elasticsearch.ShutdownRecord>? shutdowns) =>
+    [
+        .. (shutdowns ?? []).Select(record => new Rollout.ShutdownRecord(
+            record.NodeId, slotOfId.GetValueOrDefault(record.NodeId, ClusterSnapshot.Foreign), record.Type, record.Reason)),
+    ];
+
+    private static AllocationEnable AllocationOf(ClusterSettings settings) => settings.Effective("cluster.routing.allocation.enable") switch
+    {
+        "primaries" => AllocationEnable.Primaries,
+        "new_primaries" => AllocationEnable.NewPrimaries,
+        "none" => AllocationEnable.None,
+        _ => AllocationEnable.All,
+    };
 
     private static HashSet<(string, int)>? Unsaved(IReadOnlyList<RunningSnapshot> snapshots) =>
         snapshots.Any(snapshot => snapshot.Unsaved is null) ? null : [.. snapshots.SelectMany(snapshot => snapshot.Unsaved!)];

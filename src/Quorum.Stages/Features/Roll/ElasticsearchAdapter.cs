@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Quorum.Elasticsearch;
 using Quorum.Features.Roll;
 using Quorum.Foundation;
@@ -19,7 +20,7 @@ public sealed class ElasticsearchAdapter(
 {
     private const string AllocationEnableName = "cluster.routing.allocation.enable";
 
-    private readonly Dictionary<string, int> _slotOfId = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, int> _slotOfId = new(StringComparer.Ordinal);
     private readonly ShardTable _table = new();
     private IReadOnlyList<Uri> _nodes = [];
     private ElasticsearchClient? _client;
@@ -66,6 +67,17 @@ public sealed class ElasticsearchAdapter(
         {
             await stop.CancelAsync();
         }
+    }
+
+    async ValueTask<ClusterSnapshot> IElasticsearchPort.ReadSuppressionAsync(
+        Goal goal, ClusterSnapshot unread, bool withAllocation, CancellationToken cancellation)
+    {
+        if (_client is null) return unread;
+
+        var reader = new ClusterReader(_client, goal, _slotOfId, _table, unread.At);
+        var found = unread;
+        await Sorted(async _ => found = await reader.ReadSuppressionAsync(unread, withAllocation, cancellation));
+        return found;
     }
 
     public async ValueTask<string?> ClusterOfAsync(Goal goal, int slot, CancellationToken cancellation)
