@@ -75,6 +75,6 @@ internal sealed partial record KilledRunner(IReadOnlyList<string> KilledAt, bool
     }
 
     // "left on" is said while copies move.
-    [GeneratedRegex(@"(?<= reshape: )(drain|take|restart|stop|remove|move|update) .*|create the services|(?<=B\) )left on")]
+    [GeneratedRegex(@"(?<= reshape: )(drain|mark|take|restart|stop|remove|move|update) .*|create the services|(?<=B\) )left on")]
     private static partial Regex Step { get; }
 }

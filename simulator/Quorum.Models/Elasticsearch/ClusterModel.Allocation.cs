@@ -23,6 +23,7 @@ public sealed partial class ClusterModel
             return;
         }
         ShareRates();
+        PauseOrResumeSnapshots(state);
         if (state.MayBeMisplaced && ExpandReplicas(state)) Commit(state, metadata: true);
         var changed = false;
         var nextDelay = TimeSpan.MaxValue;

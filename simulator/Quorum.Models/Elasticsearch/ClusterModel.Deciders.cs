@@ -171,7 +171,9 @@ public sealed partial class ClusterModel
     private int MostRecoveries(ClusterState state) => state.Allocation.ConcurrentRecoveries ?? Options.NodeConcurrentRecoveries;
 
     private bool IsBeingSaved(ClusterState state, ShardCopy copy) =>
-        state.ShardSnapshots.Count > 0 && copy is { Primary: true, Active: true } && Unsaved(state).Any(each => each.Shard == copy.Group);
+        state.ShardSnapshots.Count > 0
+        && copy is { Primary: true, Active: true }
+        && Unsaved(state).Any(each => each.Shard == copy.Group && each.PausedAt is null);
 
     private bool IsBusy(Placement at)
     {

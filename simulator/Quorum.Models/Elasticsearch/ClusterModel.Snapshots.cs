@@ -3,6 +3,8 @@ namespace Quorum.Models.Elasticsearch;
 // What is only kept in the cluster's state: repositories, snapshots, their policies, users and roles.
 public sealed partial class ClusterModel
 {
+    private static readonly ElasticsearchVersion FirstToPauseSnapshots = new(8, 13, 0);
+
     /// <summary>Adds a repository or replaces its settings; its snapshots stay.</summary>
     public UpdateOutcome PutRepository(ElasticsearchNode via, SnapshotRepository repository) => Update(via, state =>
         state.Repositories[repository.Name] = repository.IsReadOnly()
@@ -76,7 +78,7 @@ public sealed partial class ClusterModel
     /// <summary><c>RUNNING</c> or <c>STOPPED</c>: whether policies take snapshots at their time.</summary>
     public UpdateOutcome SetSlmMode(ElasticsearchNode via, string mode) => Update(via, state => state.SlmMode = mode);
 
-    /// <summary>Starts a snapshot; it is in progress for <paramref name="duration"/> and then successful.</summary>
+    /// <summary>Starts a snapshot; it is in progress for <paramref name="duration"/> and its pauses, and then successful.</summary>
     /// <param name="indices">Null: all.</param>
     public Snapshot? StartSnapshot(
         ElasticsearchNode via,
@@ -103,17 +105,49 @@ public sealed partial class ClusterModel
         state.ShardSnapshots.AddRange(
             shards.Select((shard, order) => new ShardSnapshot(snapshot, shard, duration * (order + 1) / shards.Count)));
         Commit(state, metadata: true);
-        _queue.After(duration, () =>
-        {
-            state.ShardSnapshots.RemoveAll(each => each.Snapshot == snapshot);
-            var at = target.Snapshots.IndexOf(snapshot);
-            if (at < 0) return;
-            target.Snapshots[at] = snapshot with { EndedAt = Now };
-            if (CanCommit(state)) Commit(state, metadata: true); else Touch();
-            // Its primaries may move again.
-            Reroute(state);
-        });
+        PauseOrResumeSnapshots(state);
+        _queue.After(duration, () => EndIfSaved(state, snapshot));
         return snapshot;
+    }
+
+    private void EndIfSaved(ClusterState state, Snapshot snapshot)
+    {
+        if (Unsaved(state).Any(each => each.Snapshot == snapshot)) return;
+
+        state.ShardSnapshots.RemoveAll(each => each.Snapshot == snapshot);
+        var listed = state.Repositories.Values.Select(each => each.Snapshots).FirstOrDefault(each => each.Contains(snapshot));
+        if (listed is null) return;
+
+        listed[listed.IndexOf(snapshot)] = snapshot with { EndedAt = Now };
+        if (CanCommit(state)) Commit(state, metadata: true); else Touch();
+        // Its primaries may move again.
+        Reroute(state);
+    }
+
+    private void PauseOrResumeSnapshots(ClusterState state)
+    {
+        foreach (var shard in state.ShardSnapshots)
+        {
+            if (MustPause(state, shard))
+            {
+                shard.PausedAt ??= Now;
+            }
+            else if (shard.PausedAt is { } since)
+            {
+                shard.EndsAt += Now - since;
+                shard.PausedAt = null;
+                _queue.After(shard.EndsAt - Now, () => EndIfSaved(state, shard.Snapshot));
+            }
+        }
+    }
+
+    /// <summary>A shard is not saved while its primary moves, or is on a node with a remove record.</summary>
+    private bool MustPause(ClusterState state, ShardSnapshot snapshot)
+    {
+        if (snapshot.HasFailed || snapshot.Done(Now) >= 1 || snapshot.Shard.Primary is not { Node: { } node } primary) return false;
+
+        var isLeaving = IsRemoved(state, node) && node.Version >= FirstToPauseSnapshots;
+        return (isLeaving || primary.State == CopyState.Relocating) && state.Indices.Contains(snapshot.Shard.Index);
     }
 
     public UpdateOutcome DeleteSnapshot(ElasticsearchNode via, SnapshotRepository repository, Snapshot snapshot) =>

@@ -19,14 +19,23 @@ public sealed record Snapshot(
     TimeSpan? EndedAt,
     string? Policy = null);
 
-/// <summary>One shard of a running snapshot. Its primary cannot move until it is saved.</summary>
-/// <param name="Takes">From the start of the snapshot.</param>
+/// <summary>One shard of a running snapshot. Its primary cannot move until it is saved, unless it is paused.</summary>
+/// <param name="Takes">From the start of the snapshot, without pauses.</param>
 public sealed record ShardSnapshot(Snapshot Snapshot, ShardGroup Shard, TimeSpan Takes)
 {
     public bool HasFailed { get; internal set; }
 
+    internal TimeSpan? PausedAt { get; set; }
+
+    /// <summary>Each pause postpones it when the shard resumes.</summary>
+    internal TimeSpan EndsAt { get; set; } = Snapshot.StartedAt + Takes;
+
     /// <summary>The share that is saved, from 0 to 1.</summary>
-    public double Done(TimeSpan now) => now - Snapshot.StartedAt >= Takes ? 1 : (now - Snapshot.StartedAt) / Takes;
+    public double Done(TimeSpan now)
+    {
+        var left = EndsAt - (PausedAt ?? now);
+        return left <= TimeSpan.Zero ? 1 : (Takes - left) / Takes;
+    }
 }
 
 /// <summary>One index as a snapshot holds it: settings and every live document with its version.</summary>

@@ -30,6 +30,14 @@ internal sealed partial class WorldChecks
         if (!IsExcused() && before.Except(after).Contains(Troubles.Nobody)) Fail("theirs-stays", "somebody else's exclusion is deleted");
     }
 
+    public void MarkingForRemoval(ClusterState state, string nodeId)
+    {
+        if (IsExcused() || state.NodeById(nodeId) is not { } node || _world.Queue.Now - node.StartedAt <= Blind) return;
+
+        if (Groups(state).FirstOrDefault(group => group.Primary.Node == node) is { } held)
+            Fail("emptied-first", $"{node.Name} gets a remove record while it has the primary of {held}, which pauses snapshots");
+    }
+
     public void Excluding(ClusterState state, IReadOnlyList<string> names)
     {
         if (IsExcused()) return;

@@ -20,7 +20,11 @@ internal sealed class SimReshapePort(WatchedWorld watched, SimRunner runner) : I
         };
 
     public ValueTask PutRemoveRecordAsync(string nodeId, string reason, CancellationToken cancellation) =>
-        Write($"PUT shutdown {nodeId} {reason}", via => _world.Search.PutShutdown(via, nodeId, ShutdownType.Remove, reason));
+        Write($"PUT shutdown {nodeId} {reason}", via =>
+        {
+            watched.Checks.MarkingForRemoval(via.Cluster!, nodeId);
+            return _world.Search.PutShutdown(via, nodeId, ShutdownType.Remove, reason);
+        });
 
     public ValueTask SetExcludedNamesAsync(IReadOnlyList<string> names, CancellationToken cancellation) =>
         Write($"PUT exclude._name [{string.Join(',', names)}]", via =>

@@ -17,6 +17,16 @@ internal static class Departures
         return Wait(view, ReshapeReason.Stopping(view, slots), patience, slots);
     }
 
+    /// <summary>
+    /// Replaces the remove record of a slot that holds copies with the filter. Releases up to 1.3.0 drained by such records.
+    /// This comes before any roll, which might wait for a snapshot that a record has paused.
+    /// </summary>
+    public static ReshapeDecision? RecordsPauseSnapshots(ReshapeView view)
+    {
+        var slots = view.WithCopies(view.Marks.Recorded & view.ToStop);
+        return slots.IsEmpty ? null : new(ReshapeKind.Drain, slots);
+    }
+
     public static ReshapeDecision? ASlotChangesItsRoles(ReshapeView view)
     {
         var slot = view.Next(view.Changing);
@@ -57,18 +67,18 @@ internal static class Departures
     }
 
     /// <summary>
-    /// Drains the slots until the shard table shows them empty. A shutdown record cannot tell that: it says COMPLETE
-    /// even for a node that holds copies which cannot move.
+    /// Drains the slots by the allocation filter until the shard table shows them empty. Each leaving slot then gets its
+    /// remove record.
     /// </summary>
     private static ReshapeDecision? Drain(ReshapeView view, SlotSet slots)
     {
-        var (needRecord, needFilter) = view.Unmarked(slots);
-        var unmarked = needRecord | needFilter;
-        if (!unmarked.IsEmpty) return new(ReshapeKind.Drain, unmarked);
+        var needFilter = view.NeedingFilter(slots);
+        if (!needFilter.IsEmpty) return new(ReshapeKind.Drain, needFilter);
 
-        // A copy may have set out for these slots before the drain began.
-        var holdCopies = view.Cluster.Shards.Any(shard => shard.Touches(slots));
-        if (!holdCopies) return null;
+        var needRecord = view.NeedingRecord(slots);
+        if (!needRecord.IsEmpty) return new(ReshapeKind.MarkForRemoval, needRecord);
+
+        if (view.WithCopies(slots).IsEmpty) return null;
 
         // A shard does not move while it is being copied into a snapshot.
         var isStalled = view.Cluster is { Relocating: 0, Initializing: 0, SnapshotsInFlight: 0 };

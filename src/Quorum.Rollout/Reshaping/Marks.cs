@@ -58,6 +58,9 @@ internal sealed class Marks
     public IReadOnlyList<string> FilterOf(SlotSet slots) =>
         [.. Theirs(_filter), .. _goal.NamesOf(slots).SelectMany(Signed)];
 
+    public IEnumerable<ShutdownRecord> RecordsOf(SlotSet slots) =>
+        _cluster.ShutdownRecords.Where(record => IsOurs(record) && !IsBeyond(slots, NameIn(record)));
+
     // A mark is "beyond" the slots when it is on any other slot, including one that no longer exists.
     public IEnumerable<ShutdownRecord> RecordsBeyond(SlotSet slots) =>
         _cluster.ShutdownRecords.Where(record => IsOurs(record) && IsBeyond(slots, NameIn(record)));

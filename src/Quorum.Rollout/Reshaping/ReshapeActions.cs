@@ -127,10 +127,16 @@ internal sealed class ReshapeActions(Shape shape, RollWorld world, IReshapePort 
         switch (decision.Kind)
         {
             case ReshapeKind.Drain:
-                var (record, filter) = view.Unmarked(slots);
+                // The filter is set before a record is deleted, so that no copy moves back in between.
+                var filter = view.NeedingFilter(slots);
                 if (!filter.IsEmpty)
                     yield return token => port.SetExcludedNamesAsync(marks.FilterOf(marks.Filtered | filter), token);
-                foreach (var slot in record)
+                foreach (var record in marks.RecordsOf(view.WithCopies(slots)))
+                    yield return token => world.Elasticsearch.DeleteShutdownRecordAsync(record.NodeId, token);
+                break;
+
+            case ReshapeKind.MarkForRemoval:
+                foreach (var slot in slots)
                     yield return token => PutRecordAsync(view.Cluster.Nodes[slot]!, token);
                 break;
 

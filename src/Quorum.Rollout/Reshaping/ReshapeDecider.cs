@@ -21,6 +21,7 @@ internal static class ReshapeDecider
         Preparation.IsRefused,
         Tidying.MarksAreNoLongerNeeded,
         Departures.SlotsAreStopping,
+        Departures.RecordsPauseSnapshots,
 
         // The cluster gains before it loses.
         Preparation.NewSlotsJoin,

@@ -33,6 +33,9 @@ public enum ReshapeKind
     Complete,
 
     Halt,
+
+    /// <summary>Give empty leaving slots their remove records, which take them out of the load balancer.</summary>
+    MarkForRemoval,
 }
 
 /// <summary>The next thing to do, and why.</summary>
@@ -51,6 +54,7 @@ public sealed record ReshapeDecision(ReshapeKind Kind, SlotSet Slots = default)
             ReshapeKind.Roll => Slots.IsEmpty ? "bring the slots that keep their roles up to date" : $"start {names}",
             ReshapeKind.Revive => $"start {names} again: the cluster lacks a master or a copy",
             ReshapeKind.Drain => $"drain {names}",
+            ReshapeKind.MarkForRemoval => $"mark {names} for removal",
             ReshapeKind.LeaveVoting => $"take {names} out of the voting configuration",
             ReshapeKind.ChangeRoles => $"restart {names} with its new roles",
             ReshapeKind.Stop => $"stop {names}",

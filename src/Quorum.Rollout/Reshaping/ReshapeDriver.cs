@@ -81,7 +81,8 @@ public sealed class ReshapeDriver(ReshapeWorld world, Policy policy)
         var holder = await _lock.FindOtherHolderAsync(now: _reshapes && decision.Kind != ReshapeKind.Wait);
         if (holder is not null) return End(RollEnd.Superseded, HaltReason.LockLost(holder));
 
-        var takesSomethingAway = decision.Kind is ReshapeKind.Drain or ReshapeKind.LeaveVoting or ReshapeKind.Stop;
+        var takesSomethingAway = decision.Kind
+            is ReshapeKind.Drain or ReshapeKind.MarkForRemoval or ReshapeKind.LeaveVoting or ReshapeKind.Stop;
         if (takesSomethingAway && !_hasCalledBeforeFirstStep)
         {
             await _lock.KeepDuringAsync(world.BeforeFirstStep?.Invoke(cancellation) ?? Task.CompletedTask);

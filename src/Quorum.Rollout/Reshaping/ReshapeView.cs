@@ -101,17 +101,22 @@ internal sealed class ReshapeView
         return tiersInUse.Any(tier => (tier & had) != 0 && (tier & keeps) == 0);
     }
 
+    /// <summary>Returns the slots that hold a copy, or that a copy is moving to.</summary>
+    public SlotSet WithCopies(SlotSet slots) => slots.Where(slot => Cluster.Shards.Any(shard => shard.Touches(SlotSet.Of(slot))));
+
+    public SlotSet NeedingFilter(SlotSet slots) => slots - Marks.Filtered - Marks.FilteredByOthers;
+
     /// <summary>
-    /// Returns the slots that still need a remove record or a filter to drain. A record needs the node's id, and it
-    /// would replace another person's record. A slot that stays gets the filter, because the record of its restart
-    /// would replace ours.
+    /// Returns the leaving slots that are ready for a remove record, which takes them out of the load balancer. They must
+    /// be empty, because Elasticsearch pauses the snapshot of every primary on a node with such a record. A record also
+    /// needs the node's id, and it must not replace another person's record.
     /// </summary>
-    public (SlotSet Record, SlotSet Filter) Unmarked(SlotSet slots)
+    public SlotSet NeedingRecord(SlotSet slots)
     {
-        var mayGetRecord = Slots.UsesRecords ? slots & Shape.Leaving & Cluster.Joined : SlotSet.Empty;
-        var record = mayGetRecord.Where(slot => !HasShutdownRecord(slot));
-        var filter = slots - record - Marks.Recorded - Marks.Filtered - Marks.FilteredByOthers;
-        return (record, filter);
+        if (!Slots.UsesRecords) return SlotSet.Empty;
+
+        var withoutRecord = (slots & Shape.Leaving & Cluster.Joined).Where(slot => !HasShutdownRecord(slot));
+        return withoutRecord - WithCopies(withoutRecord);
     }
 
     public (int Copies, long Bytes) LoadOf(SlotSet slots)

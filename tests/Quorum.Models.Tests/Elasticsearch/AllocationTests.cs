@@ -348,6 +348,28 @@ public sealed class AllocationTests
     }
 
     [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Snapshot_OfAPrimaryOnANodeWithARemoveRecord_IsPausedUntilItMovesOrTheRecordIsDeleted(bool moves)
+    {
+        const string enable = "cluster.routing.allocation.enable";
+        var (scene, index, _) = WithAFreeNode();
+        var leaving = index.Shards[0].Primary.Node!.Id;
+        scene.Model.PutSettings(scene.Any(), Setting(enable, "none"));
+        scene.Model.PutRepository(scene.Any(), new("backup", "fs", new Dictionary<string, string>()));
+        scene.Model.StartSnapshot(scene.Any(), "backup", "first", TimeSpan.FromSeconds(30));
+
+        scene.Model.PutShutdown(scene.Any(), leaving, ShutdownType.Remove, "test");
+        scene.Run(600);
+        Assert.True(ClusterModel.SnapshotRunning(scene.State));
+
+        if (moves) scene.Model.PutSettings(scene.Any(), Setting(enable, null));
+        else scene.Model.DeleteShutdown(scene.Any(), leaving);
+        scene.Run(600);
+        Assert.False(ClusterModel.SnapshotRunning(scene.State));
+    }
+
+    [Theory]
     [InlineData("40mb", 40L << 20)]
     [InlineData("1.5K", 1536L)]
     [InlineData("7b", 7L)]

@@ -13,8 +13,9 @@ public sealed class ReshapeSituationTests
     private static readonly Reshaped
         Same = new("*1:md a2:d"),
         Shrinks = new("*1:md a2:d>"),
-        Drains = Shrinks.Recorded("a2"),
-        MastersLeave = new Reshaped("*0:m *1:m> *2:d").Recorded("a1 b1 c1"),
+        Drains = Shrinks.Filter(OursA2),
+        Drained = Drains.Recorded("a2"),
+        MastersLeave = new Reshaped("*0:m *1:m> *2:d").Filter($"{OursA1},b1,b1.by-quorum,c1,c1.by-quorum").Recorded("a1 b1 c1"),
         Dedicates = new("*0:m *1:md>d"),
         LosesData = new("*1:md>m *2:d");
 
@@ -54,14 +55,18 @@ public sealed class ReshapeSituationTests
         ["a snapshot holds a copy"] = (Drains.Shard("a2 b1").With(seen => seen with { SnapshotsInFlight = 1 }), "Wait a2 draining"),
         ["a copy is on its way to it"] = (
             Drains.Shard("a1 b1", movesTo: "a2").With(seen => seen with { Relocating = 1 }), "Wait a2 draining"),
-        ["a copy moves elsewhere"] = (Drains.Shard("a1 b1", movesTo: "c1").With(seen => seen with { Relocating = 1 }), "Stop a2"),
-        ["clients may still come"] = (Drains with { Policy = new() { BalancerDrain = TimeSpan.FromMinutes(1) } }, "Wait a2 balancer"),
-        ["a slot that stays is down"] = (Drains.Down("b1"), "Wait a2 declared-slots-up"),
+        ["a copy moves elsewhere"] = (Drained.Shard("a1 b1", movesTo: "c1").With(seen => seen with { Relocating = 1 }), "Stop a2"),
+        ["clients may still come"] = (Drained with { Policy = new() { BalancerDrain = TimeSpan.FromMinutes(1) } }, "Wait a2 balancer"),
+        ["a slot that stays is down"] = (Drained.Down("b1"), "Wait a2 declared-slots-up"),
         ["somebody else is at work on it"] = (Shrinks.Recorded("a2", "rack").Filter(OursA2), "Wait a2 record-of-others"),
         ["somebody is at work on another slot"] = (Shrinks.Down("a2").Filter(OursA2).Recorded("b1", "rack"), "Stop a2"),
-        ["it is empty"] = (Drains.Shard("a1 b1"), "Stop a2"),
-        ["it is stopping"] = (Drains.Stopping("a2"), "Wait a2 stopping"),
-        ["it has stopped"] = (Drains.Stopped("a2"), "EndDrain"),
+        ["it is empty"] = (Drains.Shard("a1 b1"), "MarkForRemoval a2"),
+        ["one of several is empty"] = (new Reshaped("*1:md *2:d>").Filter("*2").Shard("a2 b2"), "MarkForRemoval c2"),
+        ["it is empty, and has its record"] = (Drained.Shard("a1 b1"), "Stop a2"),
+        ["an earlier release drains by a record"] = (Shrinks.Recorded("a2").Shard("a2 b1") with { HasRolled = false }, "Drain a2"),
+        ["the filter is set, but that record is not deleted yet"] = (Drained.Shard("a2 b1"), "Drain a2"),
+        ["it is stopping"] = (Drained.Stopping("a2"), "Wait a2 stopping"),
+        ["it has stopped"] = (Drained.Stopped("a2"), "EndDrain"),
         ["its record is gone"] = (Shrinks.Stopped("a2"), "Remove a2"),
         ["its service is gone"] = (new("*1:md a2:>"), "Complete a2"),
 
@@ -172,14 +177,14 @@ public sealed class ReshapeSituationTests
     }
 
     [Fact]
-    public void Drain_WhereNoRecordCanBeMade_UsesTheFilter()
+    public void Drain_WhereNoRecordCanBeMade_UsesOnlyTheFilter()
     {
         var slot = Shrinks.Slots("a2");
 
-        Assert.Equal((slot, SlotSet.Empty), Shrinks.View.Unmarked(slot));
+        Assert.Equal(slot, Shrinks.View.NeedingRecord(slot));
         Assert.All(
             [Shrinks.With(seen => seen with { ShutdownRecordsUsable = false }), Shrinks.Recorded("a2", "rack"), Shrinks.Down("a2")],
-            cluster => Assert.Equal((SlotSet.Empty, slot), cluster.View.Unmarked(slot)));
+            cluster => Assert.Equal((SlotSet.Empty, slot), (cluster.View.NeedingRecord(slot), cluster.View.NeedingFilter(slot))));
     }
 
     [Theory]

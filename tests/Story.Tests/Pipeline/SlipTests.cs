@@ -100,7 +100,10 @@ public sealed class SlipTests : Story
     private async Task TakenBackHalfWayAsync(ElasticsearchClient client)
     {
         await Lab.InterruptAsync(Lab.By(Fewer).WithInfraOptions($"allow={Allowed}"), "drain es-a2");
-        Assert.Equal(3, (await client.ShutdownsAsync(default))!.Count);
+        Assert.Empty((await client.ShutdownsAsync(default))!);
+        Assert.EndsWith(
+            "es-a2,es-a2.by-quorum,es-b2,es-b2.by-quorum,es-c2,es-c2.by-quorum",
+            (await client.SettingsAsync(default)).Given(ElasticsearchClient.ExcludedNames));
         var (outcomes, _) = await Lab.DeployAsync();
         Assert.Equal("cleared what an interrupted reshaping had left", outcomes["RollService"].Summary);
     }

@@ -30,14 +30,20 @@ public sealed partial class ElasticsearchClient
         Func<string[], IEnumerable<string>> change, CancellationToken cancellation)
     {
         var settings = await SettingsAsync(cancellation);
-        var before = (settings.Given(ExcludedNames) ?? "")
-            .Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+        var before = NamesIn(settings.Given(ExcludedNames));
         var after = change(before).ToList();
         if (after.SequenceEqual(before)) return;
 
         var kind = settings.Transient.ContainsKey(ExcludedNames) ? "transient" : "persistent";
         var value = new JsonObject { [ExcludedNames] = after.Count == 0 ? null : string.Join(',', after) };
         await ChangeAsync(HttpMethod.Put, "/_cluster/settings", new JsonObject { [kind] = value }, cancellation);
+    }
+
+    /// <summary>Returns the names that the masters' <c>elasticsearch.yml</c> excludes, even while a cluster setting hides them.</summary>
+    internal async Task<string[]> ConfiguredExcludedNamesAsync(CancellationToken cancellation)
+    {
+        var masters = (await NodesAsync(cancellation)).Where(node => node.Roles.Contains("master"));
+        return [.. masters.SelectMany(node => NamesIn(node.Settings.GetValueOrDefault(ExcludedNames))).Distinct()];
     }
 
     public Task ExcludeFromVotingAsync(IEnumerable<string> names, CancellationToken cancellation)
@@ -81,6 +87,9 @@ public sealed partial class ElasticsearchClient
                       select kind.First();
         return string.Join("; ", reasons.DefaultIfEmpty(wire.MoveExplanation ?? "Elasticsearch gives no reason"));
     }
+
+    private static string[] NamesIn(string? list) =>
+        list?.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries) ?? [];
 
     private sealed record WireSize(string Index, int Shard, long? Store = null);
 
