@@ -266,6 +266,7 @@ internal sealed class ApiTour(RecordedCluster cluster)
         await Call(() => Client.CancelArrivalAsync("crowded", 0, replica.NodeName!, default));
         var settings = new Dictionary<string, string?> { ["cluster.routing.allocation.enable"] = "all" };
         await Call(() => Client.PutSettingsAsync(settings, default));
+        await Call(() => Client.ConfiguredExcludedNamesAsync(default));
         await Call(() => Client.ChangeExcludedNamesAsync(_ => ["gone"], default));
         await Call(() => Client.ExcludeFromVotingAsync(["gone"], default));
         await Call(() => Client.ClearVotingExclusionsAsync(default));
