@@ -2,7 +2,7 @@ using Quorum.LocalCloud.Protocol;
 
 namespace Quorum.LocalCloud.Apply;
 
-/// <summary>The network interfaces of instances and NAT gateways, and those that are resources themselves, as an application's.</summary>
+/// <summary>The network interfaces of instances, NAT gateways and network load balancers, and an application's own.</summary>
 internal static class NetworkInterfaces
 {
     public const string Type = "aws:ec2/networkInterface:NetworkInterface";
@@ -42,7 +42,10 @@ internal static class NetworkInterfaces
             new Entry($"eni-{group.Name}", Texts(group, "vpcZoneIdentifiers")[0], Texts(graph.TemplateOf(group), "vpcSecurityGroupIds")));
         var ofGateways = GatewaysOfEveryVpc(graph).Select(gateway =>
             new Entry($"eni-{gateway.Name}", gateway.Text("subnetId"), [], $"Interface for NAT Gateway {gateway.Id}"));
-        return [.. ofInstances.Where(each => each.Groups.Length > 0), .. ofGateways, .. OfApplications(graph)];
+
+        // With several stacks, each would take the others' balancers for a stranger's, as it would their gateways.
+        var ofBalancers = graph.OfType("aws:ec2/vpc:Vpc").Count() == 1 ? OfBalancers(graph) : [];
+        return [.. ofInstances.Where(each => each.Groups.Length > 0), .. ofGateways, .. ofBalancers, .. OfApplications(graph)];
     }
 
     /// <summary>
@@ -55,6 +58,12 @@ internal static class NetworkInterfaces
         var namesakes = graph.OfType("aws:ec2/natGateway:NatGateway").GroupBy(gateway => gateway.Id);
         return namesakes.Where(same => same.Count() >= stacks).Select(same => same.First());
     }
+
+    private static IEnumerable<Entry> OfBalancers(Graph graph) =>
+        from balancer in graph.OfType(ResourceTypes.Balancer)
+        where balancer.Text("loadBalancerType") == "network"
+        from subnet in Texts(balancer, "subnets")
+        select new Entry($"eni-{balancer.Name}-{subnet}", subnet, [], $"ELB net/{balancer.AwsName}/0123456789abcdef");
 
     private static IEnumerable<Entry> OfApplications(Graph graph) => graph.OfType(Type).Select(each =>
         new Entry(each.Id!, each.Text("subnetId"), Texts(each, "securityGroups"), each.Text("description"), each.Text("privateIp")));

@@ -12,6 +12,9 @@ internal sealed class Provider(World world, ResourceStore store)
     /// <summary>A rehearsal names resources here whose next change is carried out, while its answer is lost.</summary>
     public HashSet<string> Unanswered { get; } = [];
 
+    /// <summary>AWS lets some new accounts create no load balancer until its support has lifted that.</summary>
+    public bool RefusesBalancers { get; set; }
+
     /// <summary>Null in an account without such rules. They end with the process.</summary>
     public CompanyRules? Company { get; set; }
 
@@ -23,6 +26,8 @@ internal sealed class Provider(World world, ResourceStore store)
     {
         if (Company?.Against(resource).ToList() is [_, ..] lacks)
             throw new RefusedException($"AccessDenied {CompanyRules.Denial}: it lacks {string.Join(", ", lacks)}");
+        if (RefusesBalancers && resource.Type == ResourceTypes.Balancer)
+            throw new RefusedException("OperationNotPermitted: This AWS account currently does not support creating load balancers.");
 
         Require(resource, Rules.AgainstMaking(resource).Concat(Rules.AgainstSharing(resource)));
 

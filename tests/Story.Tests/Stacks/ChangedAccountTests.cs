@@ -96,6 +96,32 @@ public sealed class ChangedAccountTests : CompanyStory
     }
 
     [Fact]
+    public async Task Destroy_WhileOurBalancersInterfacesListNoGroup_TakesThemForOurs()
+    {
+        Set("loadBalancer", "true");
+        await Lab.MustAsync("ProvisionInfra");
+
+        Assert.DoesNotContain("ELB net/", (await Lab.MustAsync("Destroy --dry-run")).Output);
+    }
+
+    [Fact]
+    [FromNothing]
+    public async Task Deploy_InAnAccountThatMayNotCreateBalancers_AdvisesASupportCase()
+    {
+        Set("loadBalancer", "true");
+        await Lab.MustAsync("LocalUp");
+        Lab.World.Get<Provider>().RefusesBalancers = true;
+
+        var refused = await Lab.RunAsync("Deploy");
+
+        Assert.DoesNotContain("remove the cause", refused.Output);
+        Assert.Contains("open a case with AWS Support", refused.Output);
+
+        Lab.World.Get<Provider>().RefusesBalancers = false;
+        await Lab.MustAsync("Deploy");
+    }
+
+    [Fact]
     public async Task Log_OfAnUpdate_NamesDeletionsAndRepairsAndCountsTheRest()
     {
         AsSomebodyElse(InTheAccount("sg-slots"), inputs => inputs["tags"]!["Name"] = "by hand");

@@ -50,7 +50,12 @@ internal sealed class NetworkGuests(IAmazonEC2 ec2, ResourceGraph stack)
     // A NAT gateway has no security group. Its interface's description ends with its id.
     private bool IsOurs(NetworkInterface found, HashSet<string?> ownGroups) =>
         (found.Groups ?? []).Exists(group => ownGroups.Contains(group.GroupId))
-        || stack.Resources.Any(resource => resource.Custom && resource.Id is { } id && id == found.Description?.Split(' ')[^1]);
+        || stack.Resources.Any(resource => resource.Custom && resource.Id is { } id && id == found.Description?.Split(' ')[^1])
+        || stack.OfType(AwsTypes.Balancer).Any(balancer => BelongsTo(balancer, found));
+
+    // A network load balancer's interface may list no security group, even when the balancer has one.
+    private static bool BelongsTo(GraphResource balancer, NetworkInterface found) =>
+        found.Description?.Split('/') is ["ELB net", var name, _] && name == balancer.Text("name");
 
     private static string Describe(NetworkInterface found)
     {

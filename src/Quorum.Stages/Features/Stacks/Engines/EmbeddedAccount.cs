@@ -76,7 +76,7 @@ internal sealed class EmbeddedAccount(QuorumSettings settings, HttpClient http) 
 
 /// <summary>A call to the embedded AWS has ended with an error.</summary>
 internal sealed class RefusedCallException(string? urn, string reason) : StackException(
-    $"The embedded AWS refused {Cause(urn ?? "a call", reason)}", $"remove the cause, then {Advice.Again} goes on from there")
+    $"The embedded AWS refused {Cause(urn ?? "a call", reason)}", RemedyFor([reason]))
 {
     public string? Urn => urn;
 

@@ -11,12 +11,20 @@ internal class StackException(string message, Remedy remedy, Exception? inner = 
 
     /// <param name="what">What could not be done, as a sentence without its end.</param>
     /// <param name="more">Says where the rest can be read.</param>
-    public static StackException Of(string what, IEnumerable<string> causes, string more, Exception? inner = null) => new(
+    public static StackException Of(string what, IReadOnlyList<string> causes, string more, Exception? inner = null) => new(
         $"{what}: {string.Join($"{Environment.NewLine}  ", causes)}",
-        $"remove the cause, then {Advice.Again} goes on from there\n{more}",
+        $"{RemedyFor(causes)}\n{more}",
         inner);
 
     public static string Cause(string urn, string reason) => $"{urn.Split("::")[^1]}: {reason}";
+
+    protected static Remedy RemedyFor(IReadOnlyList<string> causes)
+    {
+        if (!causes.Any(cause => cause.Contains("does not support creating load balancers", StringComparison.Ordinal)))
+            return $"remove the cause, then {Advice.Again} goes on from there";
+
+        return $"open a case with AWS Support, and ask them to allow load balancers in this account and region; then {Advice.Again}";
+    }
 }
 
 /// <param name="said">The engine's own message, which counts the locks and names their holders.</param>
