@@ -30,6 +30,8 @@ internal sealed partial class AccountRules(World world, Graph graph)
     public IEnumerable<string> AgainstDeleting(GraphResource resource)
     {
         if (NetworkInterfaces.UserOf(resource, graph) is { } user) yield return $"DependencyViolation: {user} still uses it";
+        if (resource.Type == ResourceTypes.Subnet && ServiceIn(resource) is { } running)
+            yield return $"DependencyViolation: a task of the service {running.Name} still uses it";
         if (resource.Type == ResourceTypes.Bucket && BucketArea.KeysOf(world, resource.Text("bucket") ?? resource.Name).Any())
             yield return "BucketNotEmpty: the bucket still has objects";
         if (resource.Type == ResourceTypes.Volume && _inventory.InstanceOf(KeyOf(resource)) is { } holder && IsInTheGraph(holder))
@@ -50,6 +52,17 @@ internal sealed partial class AccountRules(World world, Graph graph)
         if (!ResourceTypes.NamedOnce.TryGetValue(resource.Type, out var input) || resource.Text(input) is not { } name) yield break;
         if (graph.OfType(resource.Type).Any(other => other.Text(input) == name && other.Stack != resource.Stack))
             yield return $"AlreadyExists: {name} already exists";
+    }
+
+    /// <summary>Fargate may have chosen any of a service's subnets, so its task counts in each.</summary>
+    private EcsService? ServiceIn(GraphResource subnet)
+    {
+        if (!subnet.Tags().TryGetValue(GraphResource.ClusterTag, out var cluster)) return null;
+
+        return world.Get<EcsModel>().FindCluster(cluster)?.Services.Find(service =>
+            service.Spec.OnFargate
+            && service.Tasks.Any(task => task.Live)
+            && service.Spec.Document!.Contains($"\"{subnet.Id}\"", StringComparison.Ordinal));
     }
 
     private string KeyOf(GraphResource ofASlot) => _inventory.SiteOf(ofASlot.Stack).Key(ofASlot.Slot);

@@ -23,9 +23,8 @@ internal sealed class LookupArea(ResourceStore store)
         ("aws:ec2/securityGroup:SecurityGroup", "DescribeSecurityGroups", "securityGroupInfo", "groupId"),
         (ResourceTypes.Subnet, "DescribeSubnets", "subnetSet", "subnetId"),
         ("aws:ec2/vpc:Vpc", "DescribeVpcs", "vpcSet", "vpcId"),
-        ("aws:ec2/vpcEndpoint:VpcEndpoint", "DescribeVpcEndpoints", "vpcEndpointSet", "vpcEndpointId"),
-        ("aws:ec2/vpcEndpointService:VpcEndpointService",
-            "DescribeVpcEndpointServiceConfigurations", "serviceConfigurationSet", "serviceId"),
+        (ResourceTypes.Endpoint, "DescribeVpcEndpoints", "vpcEndpointSet", "vpcEndpointId"),
+        (ResourceTypes.EndpointService, "DescribeVpcEndpointServiceConfigurations", "serviceConfigurationSet", "serviceId"),
     ];
 
     private static readonly HashSet<string> Listed =
@@ -110,10 +109,14 @@ internal sealed class LookupArea(ResourceStore store)
     private void MapBalancing(World world, AwsOperations operations)
     {
         const string service = "elasticloadbalancing";
-        operations.AddService(AwsXml.Balancing, service, call => [new($"{service}:{call.Operation}", Right.Any)]);
+        var balancers = new BalancerCalls(world);
+        operations.AddService(AwsXml.Balancing, service, call =>
+            [new($"{service}:{call.Operation}", call.Operation == "SetSubnets" ? balancers.ArnIn(call) : Right.Any)]);
+        operations.Add(AwsXml.Balancing, "SetSubnets", balancers.SetSubnets);
+        operations.Add(AwsXml.Ec2, "DescribeVpcEndpointConnections", balancers.DescribeConnections);
         operations.Add(AwsXml.Balancing, "DescribeLoadBalancers", call => new
         {
-            LoadBalancers = new[] { new { LoadBalancerArn = Named(call, ResourceTypes.Balancer, "LoadBalancerNotFound").Id } },
+            LoadBalancers = new[] { balancers.Describe(Named(call, ResourceTypes.Balancer, "LoadBalancerNotFound")) },
         });
         operations.Add(AwsXml.Balancing, "DescribeTargetGroups", call => new
         {

@@ -9,6 +9,8 @@ internal static class ResourceTypes
     public const string Balancer = "aws:lb/loadBalancer:LoadBalancer";
     public const string Bucket = "aws:s3/bucket:Bucket";
     public const string Cluster = "aws:ecs/cluster:Cluster";
+    public const string Endpoint = "aws:ec2/vpcEndpoint:VpcEndpoint";
+    public const string EndpointService = "aws:ec2/vpcEndpointService:VpcEndpointService";
     public const string Group = "aws:autoscaling/group:Group";
     public const string Key = "aws:kms/key:Key";
     public const string Listener = "aws:lb/listener:Listener";

@@ -57,7 +57,9 @@ internal static class ServiceReader
             DesiredCount = request.Number("desiredCount"),
             Configuration = Configuration(request, before.Configuration),
             Constraints = Constraints(request),
-            ForceNewDeployment = request.Flag("forceNewDeployment") || request.Body["loadBalancers"] is not null,
+            ForceNewDeployment = request.Flag("forceNewDeployment")
+                || request.Body["loadBalancers"] is not null
+                || request.Body["networkConfiguration"] is not null,
             Document = Document(request, before.Document!),
         };
     }

@@ -120,12 +120,13 @@ public sealed class Discovery : Part
     private LoadBalancer AddBalancer(Network network, Firewall firewall)
     {
         var isShared = Config.EndpointPrincipals.Count > 0;
+        var notLeftYet = (Config.Kept.BalancerSubnets ?? []).Select(id => Output.Create(id));
         return new LoadBalancer("balancer", new()
         {
             Name = $"{Config.ClusterName}-es",
             Internal = true,
             LoadBalancerType = "network",
-            Subnets = network.AllPrivateSubnets.Select(subnet => subnet.Id).ToArray(),
+            Subnets = network.AllPrivateSubnets.Select(subnet => subnet.Id).Concat(notLeftYet).ToArray(),
             SecurityGroups = firewall.Balancer!.Id,
             // Clients of the endpoint service come from addresses that no security group rule here knows.
             EnforceSecurityGroupInboundRulesOnPrivateLinkTraffic = isShared ? (Input<string>)"off" : null,

@@ -26,6 +26,10 @@ internal sealed record KeptSlots(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public FormerZone? FormerZone { get; init; }
 
+    /// <summary>The ids of undeclared subnets that the load balancer has not left yet.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string[]? BalancerSubnets { get; init; }
+
     /// <summary>The volumes that EBS refuses to change now, by their slots.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Dictionary<string, HeldVolume>? Held { get; init; }
@@ -52,7 +56,7 @@ internal sealed record KeptSlots(
     }
 
     public string ToText() =>
-        this is ([], [], [], [], []) { Places: null, FormerZone: null, Held: null, OnSpot: null, TeamTargets: null }
+        this is ([], [], [], [], []) { Places: null, FormerZone: null, BalancerSubnets: null, Held: null, OnSpot: null, TeamTargets: null }
             ? ""
             : JsonSerializer.Serialize(this, Format);
 
@@ -84,7 +88,7 @@ internal sealed record KeptSlots(
         : slot;
 }
 
-/// <summary>A zone that is no longer declared. Its part of the network stays for as long as a slot or a volume is there.</summary>
+/// <summary>A zone that is no longer declared. Its part of the network stays while a slot, a volume or the balancer is there.</summary>
 internal sealed record FormerZone(string Letter, bool HasNat);
 
 internal sealed record HeldVolume(int Size, int Iops, int Throughput);

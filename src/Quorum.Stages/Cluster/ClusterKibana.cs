@@ -75,7 +75,7 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
         var outcome = StageOutcome.Unchanged(
             KibanaComponent.Name, "", ("version", task.Version), ("revision", revision.Split('/')[^1]));
         var mustStart = revision != present || before.Trouble is not null || before.Left.Count() > 1;
-        if (mustStart || !Place.TargetGroups.All(before.HasJoined))
+        if (mustStart || !Place.TargetGroups.All(before.HasJoined) || !before.HasSubnetsOf(Place))
         {
             await StartAsync(task.Version, revision, before, progress, cancellation);
             outcome = outcome with { Result = StageResult.Changed, Summary = $"{task.Version} started" };
@@ -195,6 +195,9 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
         var place = cluster.Kibana.Place;
         var keepsAddress = place.HasAddressOf(context.Settings.Infra) && runs.IsAt(place) && place.TargetGroups.All(seen.HasJoined);
         if (!keepsAddress) return "start a task for the changed address, then stop the former one";
+
+        var getsNewZone = context.Settings.Infra.Zones.Except(cluster.Infra.Zones).Any();
+        if (getsNewZone || !seen.HasSubnetsOf(place)) return "after the roll, start a task in the new subnets, then stop the former one";
 
         return seen.Trouble is { } trouble ? $"start it again after the roll: {trouble}" : null;
     }

@@ -115,7 +115,7 @@ internal sealed class StackUpdate(StageContext context, IProgress<StageProgress>
         await RetagAsync(plan, cancellation);
 
         var service = new KibanaService(context.Aws.Ecs, context.Settings.EcsClusterName, context.Clock);
-        if (plan.Any(step => step is { Operation: OperationType.Delete, Name: "sg-kibana" }))
+        if (plan.Any(step => step is { Operation: OperationType.Delete or OperationType.Replace, Name: "sg-kibana" }))
         {
             progress.Report(new("kibana", "stopping"));
             await service.DeleteAsync(cancellation);
@@ -124,6 +124,13 @@ internal sealed class StackUpdate(StageContext context, IProgress<StageProgress>
         {
             progress.Report(new("kibana", "leaving its load balancer"));
             await service.LeaveAsync(KibanaBalancer.AwsName(context.Settings.Infra), cancellation);
+        }
+
+        if (context.Settings.Infra.Kibana && plan.Any(step => step is { Operation: OperationType.Delete, Type: AwsTypes.Subnet }))
+        {
+            // The update that added the new zone has put Kibana's new subnets into the outputs.
+            var present = await context.Provisioning().FindOutputsAsync(context.Settings, cancellation);
+            if (present?.Kibana is { } place) await service.MoveAsync(place, cancellation);
         }
     }
 }

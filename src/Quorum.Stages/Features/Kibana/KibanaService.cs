@@ -5,6 +5,7 @@ using Quorum.Clients.Aws;
 using Quorum.Features.Provisioning;
 using Quorum.Foundation;
 using Quorum.Infra.Kibana;
+using EcsTask = Amazon.ECS.Model.Task;
 using Task = System.Threading.Tasks.Task;
 
 namespace Quorum.Features.Kibana;
@@ -43,6 +44,7 @@ internal sealed class KibanaService(IAmazonECS ecs, string cluster, IClock clock
     {
         var now = await ReadAsync(cancellation);
         var stoppedBefore = now.Tasks.Except(now.Left).Select(task => task.TaskArn).ToHashSet();
+        var inFormerSubnets = now.HasSubnetsOf(place) ? [] : now.Left.Select(task => task.TaskArn).ToHashSet();
         if (now.Service is null)
             await ChangeAsync(() => ecs.CreateServiceAsync(Creation(revision, place), cancellation), cancellation);
         else
@@ -51,8 +53,8 @@ internal sealed class KibanaService(IAmazonECS ecs, string cluster, IClock clock
         await foreach (var _ in new Wait("Kibana to be healthy", StartLimit, Pauses, clock).LooksAsync(cancellation))
         {
             now = await ReadAsync(cancellation);
-            if (now.Healthy?.TaskDefinitionArn == revision && whenHealthy is not null) await whenHealthy();
-            if (now.Healthy is not null && now.Left.All(task => task.TaskDefinitionArn == revision)) return;
+            if (now.Healthy is { } healthy && IsWanted(healthy) && whenHealthy is not null) await whenHealthy();
+            if (now.Healthy is not null && now.Left.All(IsWanted)) return;
 
             var stopped = now.Tasks.Except(now.Left);
             var failed = stopped.Count(
@@ -62,6 +64,9 @@ internal sealed class KibanaService(IAmazonECS ecs, string cluster, IClock clock
 
         throw new StageException(
             $"Kibana does not start: {now}. Elasticsearch stays as it is.", $"{Logs} tells why; then {Advice.Again}");
+
+        // New subnets replace a task although its revision stays.
+        bool IsWanted(EcsTask task) => task.TaskDefinitionArn == revision && !inFormerSubnets.Contains(task.TaskArn);
     }
 
     /// <summary>Stops the service, and waits until every task has stopped.</summary>
@@ -92,17 +97,19 @@ internal sealed class KibanaService(IAmazonECS ecs, string cluster, IClock clock
         if (now.Balancers.Any(Leaves))
             await UpdateAsync(new() { LoadBalancers = [.. now.Balancers.Where(each => !Leaves(each))] }, cancellation);
 
-        await foreach (var _ in new Wait("Kibana to leave its load balancer", StopLimit, Pauses, clock).LooksAsync(cancellation))
-        {
-            now = await ReadAsync(cancellation);
-            if (!now.Balancers.Any(Leaves) && !now.HasFormerTasks) return;
-            if (now.HasGivenUp) break;
-        }
-
-        // A Kibana that cannot start must not hold up the deployment that cures it. It is started again after the roll.
-        await StopAsync(cancellation);
+        await WaitOrStopAsync("Kibana to leave its load balancer", state => !state.Balancers.Any(Leaves), cancellation);
 
         bool Leaves(LoadBalancer membership) => TargetGroupReader.NameOf(membership.TargetGroupArn) == groupName;
+    }
+
+    /// <summary>Moves the service into these subnets with its present revision, because AWS deletes no subnet that a task uses.</summary>
+    public async Task MoveAsync(KibanaOutputs place, CancellationToken cancellation)
+    {
+        var now = await ReadAsync(cancellation);
+        if (now.Service is null) return;
+        if (!now.HasSubnetsOf(place)) await UpdateAsync(new() { NetworkConfiguration = NetworkOf(place) }, cancellation);
+
+        await WaitOrStopAsync("Kibana to leave the former zone", state => state.HasSubnetsOf(place), cancellation);
     }
 
     /// <summary>Lets a stopped service start again with the revision that it has, and does not wait for it.</summary>
@@ -137,6 +144,7 @@ internal sealed class KibanaService(IAmazonECS ecs, string cluster, IClock clock
         var joining = place.TargetGroups.Where(group => !before.HasJoined(group)).ToList();
         var staying = before.Balancers.Where(each => !leaving.Contains(each.TargetGroupArn));
         if (leaving.Count + joining.Count > 0) request.LoadBalancers = [.. staying, .. joining.Select(Membership)];
+        if (!before.HasSubnetsOf(place)) request.NetworkConfiguration = NetworkOf(place);
 
         await UpdateAsync(request, cancellation);
         if (before.Service?.DesiredCount == 1) return;
@@ -156,8 +164,32 @@ internal sealed class KibanaService(IAmazonECS ecs, string cluster, IClock clock
         }
     }
 
+    /// <summary>Waits until the service has changed and its former tasks have stopped.</summary>
+    private async Task WaitOrStopAsync(string what, Func<KibanaState, bool> hasChanged, CancellationToken cancellation)
+    {
+        await foreach (var _ in new Wait(what, StopLimit, Pauses, clock).LooksAsync(cancellation))
+        {
+            var now = await ReadAsync(cancellation);
+            if (hasChanged(now) && !now.HasFormerTasks) return;
+            if (now.HasGivenUp) break;
+        }
+
+        // A Kibana that cannot start must not hold up the deployment that cures it. It is started again after the roll.
+        await StopAsync(cancellation);
+    }
+
     private static LoadBalancer Membership(string targetGroup) =>
         new() { TargetGroupArn = targetGroup, ContainerName = KibanaComponent.Name, ContainerPort = KibanaComponent.Port };
+
+    private static NetworkConfiguration NetworkOf(KibanaOutputs place) => new()
+    {
+        AwsvpcConfiguration = new()
+        {
+            Subnets = [.. place.SubnetIds],
+            SecurityGroups = [place.SecurityGroupId],
+            AssignPublicIp = AssignPublicIp.DISABLED,
+        },
+    };
 
     private CreateServiceRequest Creation(string revision, KibanaOutputs place) => new()
     {
@@ -168,15 +200,7 @@ internal sealed class KibanaService(IAmazonECS ecs, string cluster, IClock clock
         LaunchType = LaunchType.FARGATE,
         LoadBalancers = [.. place.TargetGroups.Select(Membership)],
         HealthCheckGracePeriodSeconds = (int)StartLimit.TotalSeconds,
-        NetworkConfiguration = new()
-        {
-            AwsvpcConfiguration = new()
-            {
-                Subnets = [.. place.SubnetIds],
-                SecurityGroups = [place.SecurityGroupId],
-                AssignPublicIp = AssignPublicIp.DISABLED,
-            },
-        },
+        NetworkConfiguration = NetworkOf(place),
         // ECS must not roll back: an older Kibana may not open what a newer one has migrated.
         DeploymentConfiguration = new()
         {

@@ -1,6 +1,7 @@
 using Amazon.ECS;
 using Amazon.ECS.Model;
 using Quorum.Aws;
+using Quorum.Features.Provisioning;
 using Quorum.Infra.Kibana;
 using EcsTask = Amazon.ECS.Model.Task;
 
@@ -26,7 +27,10 @@ internal sealed record KibanaState(Service? Service, KibanaTask? Runs, IReadOnly
 
     public bool HasJoined(string targetGroup) => Balancers.Any(each => each.TargetGroupArn == targetGroup);
 
-    /// <summary>A change of the target groups begins a deployment, also with the same revision.</summary>
+    public bool HasSubnetsOf(KibanaOutputs place) =>
+        place.SubnetIds.ToHashSet().SetEquals(Service?.NetworkConfiguration?.AwsvpcConfiguration?.Subnets ?? []);
+
+    /// <summary>A change of the subnets or target groups begins a deployment, also with the same revision.</summary>
     public bool HasFormerTasks => Left.Any(task => task.StartedBy != PrimaryDeployment?.Id);
 
     public bool HasGivenUp => PrimaryDeployment?.RolloutState == DeploymentRolloutState.FAILED;

@@ -27,4 +27,17 @@ internal static class Replacements
     public static bool AreForced(GraphResource wanted, IEnumerable<string> changed) =>
         changed.Intersect(FixedInputs.GetValueOrDefault(wanted.Type, []))
             .Any(input => input == "path" || wanted.Input(input) is not null);
+
+    /// <summary>
+    /// The provider changes a network load balancer's subnets in place only when their number grows. This is not a part of
+    /// <see cref="AreForced"/>, because ProvisionInfra removes a former zone's subnet without the provider.
+    /// </summary>
+    public static bool IsBalancerReplaced(GraphResource? present, GraphResource? wanted)
+    {
+        if (present is null || wanted?.Text("loadBalancerType") != "network") return false;
+
+        var before = present.Texts("subnets").ToHashSet();
+        var after = wanted.Texts("subnets").ToHashSet();
+        return after.Count <= before.Count && !after.SetEquals(before);
+    }
 }

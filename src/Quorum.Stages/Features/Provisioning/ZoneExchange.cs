@@ -67,6 +67,6 @@ internal sealed class ZoneExchange(InfraConfig declared, IReadOnlyList<StackZone
         var letters = Words.List(Undeclared.Select(zone => zone.Letter));
         throw new StageException(
             $"The plan was stopped before anything changed. The VPC has addresses for one former zone, and {letters} would both be one.",
-            $"exchange one zone at a time, and delete its volumes before the next: {Advice.Docs("zone-lost")}");
+            $"exchange one zone at a time, and delete the former one before the next: {Advice.Docs("zone-lost")}");
     }
 }

@@ -1,5 +1,6 @@
 using Quorum.Features.Provisioning;
 using Quorum.Features.Stacks;
+using Quorum.Features.Stacks.Balancer;
 using Quorum.Features.Stacks.Company;
 using Quorum.Features.Stacks.Engines;
 using Quorum.Foundation;
@@ -52,7 +53,7 @@ public sealed class ProvisionStage(
 
         settings = await KeptAsync(stack, cancellation);
         await RequireFitAsync(stack, progress, cancellation);
-        var plan = await UpdateAsync(stack, settings, progress, cancellation);
+        var plan = await UpdateAndLeaveZoneAsync(stack, settings, progress, cancellation);
         await stack.NoteHomeAsync(cancellation);
 
         var outputs = OutputsReader.Read(stack.State.Graph.Outputs);
@@ -61,6 +62,16 @@ public sealed class ProvisionStage(
         string[] warnings = [.. plan.Warnings, .. await ForeignRulesAsync(stack, cancellation)];
         foreach (var warning in warnings) outcome = outcome.With(StageOutcome.Warning, warning);
         return new(outcome, local?.Locate(outputs) ?? outputs, plan.Changes);
+    }
+
+    private async Task<StackPlan> UpdateAndLeaveZoneAsync(
+        ClusterStack stack, QuorumSettings settings, IProgress<StageProgress> progress, CancellationToken cancellation)
+    {
+        var former = await FormerSubnets.ReadAsync(stack, settings, cancellation);
+        var plan = await UpdateAsync(stack, former.Kept, progress, cancellation);
+        if (await former.TryRemoveAsync(Access.Clock)) plan = plan.Then(await UpdateAsync(stack, settings, progress, cancellation));
+
+        return former.AddTo(plan);
     }
 
     /// <returns>The first plan that has passed the guards. A later one has only what a failure has left of it.</returns>
@@ -134,9 +145,11 @@ public sealed class ProvisionStage(
             : KeptGroups.AddFromState(settings, stack.State.Graph);
         await RequireFitAsync(stack, progress, cancellation);
         progress.Report(new(settings.Profile, stack.State.Exists ? "planning" : "there is no stack yet"));
-        var plan = await PreviewOnlyAsync(stack, AmiLock.Pinned(settings), progress, cancellation);
+        var former = await FormerSubnets.ReadAsync(stack, settings, cancellation);
+        var plan = await PreviewOnlyAsync(stack, AmiLock.Pinned(former.Previewed), progress, cancellation);
         var successors = looks ? await SuccessorsAsync(stack, plan, cancellation) : [];
         plan = await GuardAsync(stack, plan.Adopting(successors), settings, cancellation);
+        plan = former.AddTo(plan);
         stack.Log.TellPlan(plan, "would");
         return looks ? plan with { Warnings = [.. plan.Warnings, .. await ForeignRulesAsync(stack, cancellation)] } : plan;
     }
@@ -220,6 +233,7 @@ public sealed class ProvisionStage(
 
         if (check is not null) await check(plan.Steps, cancellation);
         new ZoneExchange(settings.Infra, StackZone.In(stack.State.Graph)).RequireRoom();
+        BalancerGuard.Require(plan.Steps, stack.State.Graph, settings.Consent);
         RequireAllowed(plan, settings);
         return plan with { Warnings = losses };
     }

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Pulumi.Automation;
 using Quorum.Features.Provisioning;
 using Quorum.Foundation;
 using Quorum.Infra;
@@ -46,12 +47,17 @@ internal sealed class EmbeddedEngine(QuorumSettings settings, bool writes, Embed
         var saved = await AppliedGraph.ReadAsync(settings, cancellation);
         var remembered = (await ReadAsync(cancellation)).Graph;
         var drift = GraphDiff.Between(remembered, before.Graph);
-        return StackPlan.Between(before.Graph, wanted.Graph) with
+        var plan = StackPlan.Between(before.Graph, wanted.Graph);
+        return plan with
         {
+            Steps = [.. plan.Steps.Select(step => ReplacesBalancer(step) ? step with { Operation = OperationType.Replace } : step)],
             ChangesState = saved?.Json != wanted.Saved.Json,
             Gone = drift.Removed,
             Drifted = [.. drift.Changed.Select(change => change.Key.Urn)],
         };
+
+        bool ReplacesBalancer(PlannedStep step) =>
+            step.Type == AwsTypes.Balancer && Replacements.IsBalancerReplaced(before.Graph.ByUrn(step.Urn), wanted.Graph.ByUrn(step.Urn));
     }
 
     public Task ApplyAsync(bool refresh, CancellationToken cancellation) => _backend.LockedAsync(async () =>

@@ -92,6 +92,21 @@ internal sealed record StackPlan(IReadOnlyList<PlannedStep> Steps, int Same, boo
         };
     }
 
+    /// <summary>Sums up two updates of one run. A resource that both change counts once, with its later step.</summary>
+    public StackPlan Then(StackPlan next)
+    {
+        var changedLater = next.Steps.Select(step => step.Name).ToHashSet();
+        var earlier = Steps.Where(step => !changedLater.Contains(step.Name)).ToList();
+        var remaining = earlier.Where(step => step.Operation != OperationType.Delete).DistinctBy(step => step.Urn);
+        return this with
+        {
+            Steps = [.. earlier, .. next.Steps],
+            Changes = [.. Changes.Where(change => !changedLater.Contains(change.Name)), .. next.Changes],
+            Same = next.Same - remaining.Count(),
+            Warnings = [.. Warnings.Union(next.Warnings)],
+        };
+    }
+
     public static StackPlan Between(ResourceGraph? before, ResourceGraph after)
     {
         var diff = GraphDiff.Between(before, after);
