@@ -4,6 +4,10 @@ namespace Infra.Tests;
 
 internal static class Examples
 {
+    /// <summary>For the texts that have a default and no example.</summary>
+    private static readonly Dictionary<string, string> OtherValues =
+        new() { ["bastionInstanceType"] = "t3.small", ["instanceType"] = "m6i.xlarge", ["natGateways"] = "one" };
+
     /// <summary>Sets a key to its declared example, or a switch to true, and so the keys that it needs.</summary>
     public static InfraConfig WithExample(this InfraConfig config, InfraConfigKey key)
     {
@@ -13,4 +17,14 @@ internal static class Examples
 
     public static InfraConfig WithNeedsOf(this InfraConfig config, InfraConfigKey key) =>
         key.Option.Needs is { } needed ? config.WithExample(InfraConfigKeys.Find(needed)!) : config;
+
+    /// <summary>Changes one option, if it is a switch or a number or has an example. The result may be invalid.</summary>
+    public static InfraConfig? WithAnotherValue(this InfraConfig config, InfraConfigKey key) => key.Get(config) switch
+    {
+        "true" => key.Set(config, "false"),
+        "false" => key.Set(config, "true"),
+        _ when key.Option.Example is not null => config.WithExample(key),
+        var text when int.TryParse(text, out var number) => key.Set(config, $"{2 * number}"),
+        var text => key.Set(config, OtherValues.GetValueOrDefault(key.Name, text)),
+    };
 }

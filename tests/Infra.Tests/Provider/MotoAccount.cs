@@ -38,6 +38,9 @@ internal sealed class MotoAccount : IDisposable
 
     public string Url => $"http://127.0.0.1:{_port}";
 
+    /// <summary>What the last plan has found in the account, before its steps.</summary>
+    public AccountContents Contents { get; private set; } = new([]);
+
     /// <param name="owner">Gives the account's id and the region.</param>
     public static async Task<MotoAccount> StartAsync(InfraConfig owner)
     {
@@ -62,6 +65,7 @@ internal sealed class MotoAccount : IDisposable
         _folder.Write("graph.tf.json", new TofuFile(await ProgramRun.OfAsync(config), _schema).Write());
         await TofuAsync("plan", "-out=plan", "-concise", $"-refresh={(refresh ? "true" : "false")}");
         var plan = JsonNode.Parse(await TofuAsync("show", "-json", "plan"))!;
+        Contents = AccountContents.Of(plan);
         return [.. plan["resource_changes"]!.AsArray().Select(change => PlannedStep.Of(change!)).OfType<PlannedStep>()];
     }
 
@@ -91,13 +95,10 @@ internal sealed class MotoAccount : IDisposable
     }
 
     /// <summary>Returns the rights that the calls since the last time have needed.</summary>
-    public List<NeededRight> TakeRights()
-    {
-        var file = _folder.At("rights.jsonl");
-        var lines = File.Exists(file) ? File.ReadAllLines(file) : [];
-        File.Delete(file);
-        return [.. lines.Distinct().Select(line => JsonSerializer.Deserialize<NeededRight>(line, JsonSerializerOptions.Web)!)];
-    }
+    public List<NeededRight> TakeRights() => Take<NeededRight>("rights.jsonl");
+
+    /// <summary>Returns the fields that were sent since the last time.</summary>
+    public List<SentField> TakeFields() => Take<SentField>("fields.jsonl");
 
     /// <summary>Calls AWS as somebody else would, by boto3's names: <c>CallAsync("ec2", "create_vpc", new { CidrBlock })</c>.</summary>
     public async Task<JsonNode> CallAsync(string service, string operation, object request)
@@ -117,6 +118,14 @@ internal sealed class MotoAccount : IDisposable
         _moto.WaitForExit();
         _moto.Dispose();
         _folder.Dispose();
+    }
+
+    private List<T> Take<T>(string record)
+    {
+        var file = _folder.At(record);
+        var lines = File.Exists(file) ? File.ReadAllLines(file) : [];
+        File.Delete(file);
+        return [.. lines.Distinct().Select(line => JsonSerializer.Deserialize<T>(line, JsonSerializerOptions.Web)!)];
     }
 
     private async Task PrepareAsync()

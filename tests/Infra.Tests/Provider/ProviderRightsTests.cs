@@ -16,10 +16,6 @@ public sealed class ProviderRightsTests
     /// <summary>With an endpoint service, every change of the load balancer would need an administrator.</summary>
     private static readonly InfraConfig Start = Everything with { EndpointPrincipals = [], ClientCidrs = [], BastionSshCidr = "" };
 
-    /// <summary>For the texts that have a default and no example.</summary>
-    private static readonly Dictionary<string, string> OtherValues =
-        new() { ["bastionInstanceType"] = "t3.small", ["instanceType"] = "m6i.xlarge", ["natGateways"] = "one" };
-
     private readonly List<string> _refused = [];
     private readonly SortedSet<string> _judged = [];
     private List<string> _policies = [];
@@ -76,14 +72,7 @@ public sealed class ProviderRightsTests
     /// <returns>Null when the option changes nothing that moto has, or when the guards would ask for a person.</returns>
     private static async Task<InfraConfig?> ChangedByTheDeployRoleAsync(InfraConfig config, InfraConfigKey key)
     {
-        var changed = key.Get(config) switch
-        {
-            "true" => key.Set(config, "false"),
-            "false" => key.Set(config, "true"),
-            _ when key.Option.Example is not null => config.WithExample(key),
-            var text when int.TryParse(text, out var number) => key.Set(config, $"{2 * number}"),
-            var text => key.Set(config, OtherValues.GetValueOrDefault(key.Name, text)),
-        };
+        var changed = config.WithAnotherValue(key);
         if (changed is null || changed.Validate().Any()) return null;
 
         var before = await config.GraphAsync();

@@ -68,7 +68,8 @@ internal sealed class TofuFile(ProgramRun program, JsonNode schema)
             body["user_data"] = $"${{base64encode(local.{NameOf(resource)})}}";
         }
 
-        if (program.Graph.TemplateOf(resource) is { } template) body["launch_template"]!["version"] = Reference(template, "latestVersion");
+        var launched = body["launch_template"] ?? body["mixed_instances_policy"]?["launch_template"]!["launch_template_specification"];
+        if (program.Graph.TemplateOf(resource) is { } template) launched!["version"] = Reference(template, "latestVersion");
 
         var ignored = program.Options[resource.Name].IgnoreChanges
             .Concat(LostByMoto.GetValueOrDefault(TypeOf(resource), []))

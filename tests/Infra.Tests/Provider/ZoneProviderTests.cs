@@ -1,15 +1,20 @@
+using Amazon.EC2;
+using Amazon.Runtime;
+using Quorum.Clients.Aws;
 using Quorum.Features.Provisioning;
+using Quorum.Features.Stacks.Balancer;
 using Quorum.Infra;
+using Quorum.Infra.Config;
 using Quorum.Provisioning;
 
 namespace Infra.Tests.Provider;
 
 [Trait(Tier.Name, Tier.Scheduled)]
-[Trait("Weight", "80")]
+[Trait("Weight", "100")]
 public sealed class ZoneProviderTests
 {
     [Fact]
-    public async Task Zone_ExchangedByTheRealProvider_NeedsNothingOfTheFormerOneDeleted()
+    public async Task Zone_ExchangedByTheRealProvider_IsDeletedOnlyLaterAndKeepsTheBalancer()
     {
         var before = Configs.Small with { Region = "us-east-1" };
         using var account = await MotoAccount.StartAsync(before);
@@ -19,6 +24,7 @@ public sealed class ZoneProviderTests
         var declared = before with { ZoneLetters = ["a", "b", "d"], FallbackInstanceTypes = ["m6a.large"] };
         var joining = await KeptAsync(declared, before, new());
         var steps = await account.ApplyAsync(joining);
+        var expected = InTheNewZone(account);
         var drained = await KeptAsync(declared, joining, new() { Slots = ["es-c1"], Settled = true });
         steps.AddRange(await account.ApplyAsync(drained));
 
@@ -27,16 +33,60 @@ public sealed class ZoneProviderTests
         Assert.Equal(["10.42.240.0/21"], Blocks(account, "private-d"));
         Assert.Equal(0, (int)account.Applied("es-c1-group")["desired_capacity"]!);
 
-        // Moto forgets a group's instance types in an update that names only its size. AWS keeps them.
-        await account.ApplyAsync(drained);
         Assert.All(await account.PlanAsync(await KeptAsync(declared, drained, new())), step => Assert.Fail($"{step}"));
 
-        var deleting = await account.PlanAsync(await KeptAsync(declared, drained, new() { Allow = ["es-c1-data"] }));
-        TestContext.Current.TestOutputHelper!.WriteLine(string.Join('\n', deleting));
-        Assert.Contains(deleting, step => step is { Action: "delete", Name: "private-c" });
+        var final = await KeptAsync(declared with { FallbackInstanceTypes = [] }, drained, new() { Allow = ["es-c1-data"] });
+        await DeleteFormerZoneAsync(account, final);
 
-        // The provider takes no subnet from a network load balancer. zone-lost.md warns of this.
-        Assert.Equal(["balancer", "balancer-listener"], deleting.Where(step => step.Action == "replace").Select(step => step.Name).Order());
+        Assert.All(await account.PlanAsync(final), step => Assert.Fail($"{step}"));
+        string[] mayDiffer = [@"^missing: [\w-]+-(c|d1)\b", @"^left over: [\w-]+-(d|d1)\b", "/version = "];
+        Assert.All(account.Contents.DifferencesFrom(expected, mayDiffer), difference => Assert.Fail(difference));
+    }
+
+    /// <summary>Takes the steps of <see cref="FormerSubnets"/>, which needs Pulumi.</summary>
+    private static async Task DeleteFormerZoneAsync(MotoAccount account, InfraConfig final)
+    {
+        var subnet = $"{account.Applied("private-c")["id"]}";
+        var preview = await account.PlanAsync(Keeping(final.Kept with { BalancerSubnets = [subnet] }), refresh: false);
+        Assert.Contains(preview, step => step is { Action: "delete", Name: "private-c" });
+
+        // When this fails, the provider removes a subnet in place, and Quorum no longer has to.
+        Assert.Contains(await account.PlanAsync(final, refresh: false), step => step is { Action: "replace", Name: "balancer" });
+
+        var first = await account.ApplyAsync(Keeping(final.Kept with { FormerZone = new("c", HasNat: false) }), refresh: false);
+        await RemoveFromBalancerAsync(account, subnet);
+        var second = await account.ApplyAsync(final);
+
+        Assert.DoesNotContain([.. preview, .. first, .. second], step => step.Action == "replace" || step.Name == "balancer");
+
+        InfraConfig Keeping(KeptSlots kept) => final with { KeptSlots = kept.ToText() };
+    }
+
+    private static async Task RemoveFromBalancerAsync(MotoAccount account, string subnet)
+    {
+        var keys = new BasicAWSCredentials("moto", "moto");
+        using var ec2 = new AmazonEC2Client(keys, new AmazonEC2Config { ServiceURL = account.Url });
+        var client = new BalancerClient(Signed, ec2, TestContext.Current.CancellationToken);
+
+        var found = await client.FindAsync($"{account.Applied("balancer")["name"]}");
+        Assert.Equal("us-east-1c", found!.Zones[subnet]);
+        await client.SetSubnetsAsync(found.Arn, found.Zones.Keys.Except([subnet]));
+
+        HttpClient Signed(string service)
+        {
+            var signing = new SigningHandler(keys, "us-east-1", service) { InnerHandler = new SocketsHttpHandler { UseProxy = false } };
+            return new(signing) { BaseAddress = new(account.Url) };
+        }
+    }
+
+    /// <summary>Returns the account as it was before the exchange, with each reference to the former zone turned to the new one.</summary>
+    private static AccountContents InTheNewZone(MotoAccount account)
+    {
+        var text = string.Join('\n', account.Contents.Lines).Replace("es-c1", "es-d1").Replace("us-east-1c", "us-east-1d");
+        foreach (var kind in (string[])["private", "private-routes"])
+            text = text.Replace($"{account.Applied($"{kind}-c")["id"]}", $"{account.Applied($"{kind}-d")["id"]}");
+
+        return new(text.Split('\n'));
     }
 
     private static string[] Blocks(MotoAccount account, params string[] subnets) =>

@@ -3,14 +3,17 @@ import json
 import sys
 from xml.etree import ElementTree
 
+from moto.autoscaling.models import FakeAutoScalingGroup
 from moto.core.responses import BaseResponse
 from moto.ec2.models.launch_templates import LaunchTemplate, LaunchTemplateBackend
+from moto.elbv2.models import FakeTargetGroup
 from moto.route53.responses import Route53
 from moto.s3.responses import S3Response
 from moto.server import main
 
 sys.dont_write_bytecode = True
 import needed_rights
+import sent_fields
 
 
 def around(owner, method):
@@ -39,12 +42,29 @@ def a_bucket_keeps_the_tags_of_its_creation(original, call, request, bucket, que
     return answer
 
 
+@around(FakeAutoScalingGroup, "update")
+def a_group_keeps_its_mixed_policy_until_it_gets_a_template(original, group, **named):
+    policy = group.mixed_instances_policy
+    original(group, **named)
+    if not named["launch_template"] and not named["mixed_instances_policy"]:
+        group.mixed_instances_policy = policy
+
+
+@around(FakeTargetGroup, "__init__")
+def a_target_group_has_default_health_thresholds(original, group, *arguments, **named):
+    original(group, *arguments, **named)
+    for action in ("dns_failover", "unhealthy_state_routing"):
+        group.attributes[f"target_group_health.{action}.minimum_healthy_targets.count"] = "1"
+        group.attributes[f"target_group_health.{action}.minimum_healthy_targets.percentage"] = "off"
+
+
 @around(BaseResponse, "setup_class")
 def each_call_is_recorded(original, call, *arguments, **named):
     original(call, *arguments, **named)
     if "Authorization" in call.headers:
-        with open("rights.jsonl", "a") as record:
-            record.write("".join(json.dumps(right) + "\n" for right in needed_rights.of(call)))
+        for file, entries in (("rights.jsonl", needed_rights.of(call)), ("fields.jsonl", sent_fields.of(call))):
+            with open(file, "a") as record:
+                record.write("".join(json.dumps(entry) + "\n" for entry in entries))
 
 
 # Moto would answer with the tags of a template's creation for ever.

@@ -1,0 +1,106 @@
+using Quorum.Features.Stacks.Engines;
+using Quorum.Infra;
+
+namespace Infra.Tests.Provider;
+
+/// <summary>
+/// Switches options on and off. An apply takes minutes, so they change together, in two layers: deleting a balancer would hide
+/// what its own options have left behind.
+/// </summary>
+[Trait(Tier.Name, Tier.Scheduled)]
+public sealed class OptionProviderTests
+{
+    private static readonly InfraConfig Bare = Configs.Small with { LoadBalancer = false, Bastion = false, NatGateways = "one" };
+
+    /// <summary>A launch template keeps its image until another is pinned, and AWS never takes a version number back.</summary>
+    private static readonly string[] KeptOnPurpose = ["-template/image_id = ", "/(latest_|default_)?version = "];
+
+    private readonly SortedSet<string> _unlisted = new(StringComparer.Ordinal);
+
+    [Fact]
+    [Trait("Weight", "120")]
+    public async Task Options_SwitchedOnAndOff_LeaveNothingBehindAndSendOnlyCheckedFields()
+    {
+        using var account = await MotoAccount.StartAsync(Bare);
+        var certificate = await account.CallAsync("acm", "request_certificate", new { DomainName = "kibana.example.com" });
+        var balanced = WithBalancers($"{certificate["CertificateArn"]}");
+
+        await ChangeAsync(account, Bare);
+        var neverBalanced = await ChangeAsync(account, balanced);
+        var neverTuned = await ChangeAsync(account, Tuned(balanced));
+        await ChangeAsync(account, balanced);
+        var noLongerTuned = await ChangeAsync(account, Bare);
+        var unsettled = await account.PlanAsync(Bare);
+
+        string[] problems =
+        [
+            .. noLongerTuned.DifferencesFrom(neverTuned, KeptOnPurpose),
+            .. account.Contents.DifferencesFrom(neverBalanced, KeptOnPurpose),
+            .. unsettled.Select(step => $"still planned: {step}"),
+            .. _unlisted.Select(field => $"not in provider-fields.txt: {field}"),
+        ];
+        Assert.True(problems is [], string.Join('\n', problems));
+    }
+
+    [Fact]
+    [Trait("Weight", "6")]
+    public async Task Options_ThatTouchGroupsBalancersOrZones_AreAllSwitched()
+    {
+        string[] watched = ["Group", "LaunchTemplate", "LoadBalancer", "Listener", "TargetGroup", "Subnet", "NatGateway"];
+        var balanced = WithBalancers(Bare.Arn("acm", "certificate/0a1b2c3d-0a1b-0a1b-0a1b-0a1b2c3d4e5f"));
+        var before = await balanced.GraphAsync();
+        var left = new List<string>();
+        foreach (var key in InfraConfigKeys.All.Where(key => key.Get(Bare) == key.Get(Tuned(balanced))))
+        {
+            var changed = balanced.WithAnotherValue(key);
+            if (changed is null || changed.Validate().Any()) continue;
+
+            var steps = StackPlan.Between(before, await changed.GraphAsync()).Steps;
+            if (steps.Any(step => watched.Contains(step.Type.Split(':')[^1]))) left.Add(key.Name);
+        }
+
+        // A cluster cannot change its iamPath, and ZoneProviderTests exchanges a zone.
+        Assert.Equal("iamPath zoneLetters", string.Join(' ', left.Order()));
+    }
+
+    private static InfraConfig WithBalancers(string certificate) => Bare with
+    {
+        LoadBalancer = true,
+        Bastion = true,
+        Kibana = true,
+        KibanaHost = "kibana.example.com",
+        KibanaCertificate = certificate,
+        KibanaCidrs = ["10.8.0.0/16"],
+    };
+
+    private static InfraConfig Tuned(InfraConfig balanced) => balanced with
+    {
+        InstanceType = "t3.large",
+        FallbackInstanceTypes = ["m6a.large"],
+        SlotsPerZone = 2,
+        DedicatedMasters = true,
+        MasterInstanceType = "t3.medium",
+        VolumeIops = 4000,
+        VolumeThroughput = 250,
+        AmiId = "ami-0123456789abcdef0",
+        BootCommands = ["true"],
+        BastionInstanceType = "t3.small",
+        BastionAmiId = "ami-0123456789abcdef1",
+        NatGateways = "zone",
+        EndpointPrincipals = Configs.Full.EndpointPrincipals,
+        KibanaTimeout = 300,
+        Tags = new Dictionary<string, string> { ["Owner"] = "search" },
+    };
+
+    /// <returns>What the account had before the change.</returns>
+    private async Task<AccountContents> ChangeAsync(MotoAccount account, InfraConfig config)
+    {
+        await account.ApplyAsync(config);
+
+        var graph = await config.GraphAsync();
+        var sent = account.TakeFields();
+        Assert.Contains(sent, field => field.Service == "autoscaling");
+        _unlisted.UnionWith(sent.Where(field => !field.IsListed && !field.IsSetBy(graph)).Select(field => $"{field}"));
+        return account.Contents;
+    }
+}

@@ -1,0 +1,42 @@
+using System.Text.Json.Nodes;
+using Quorum.Provisioning;
+
+namespace Infra.Tests.Provider;
+
+/// <summary>A field of a request that the provider has sent to AWS.</summary>
+internal sealed record SentField(string Service, string Path, string Value)
+{
+    /// <summary>The beginnings of the types whose inputs each service gets.</summary>
+    private static readonly Dictionary<string, string[]> Types = new()
+    {
+        ["autoscaling"] = ["aws:autoscaling/"],
+        ["ec2"] = ["aws:ec2/launchTemplate", "aws:ebs/"],
+        ["elasticloadbalancing"] = ["aws:lb/"],
+        ["s3"] = ["aws:s3/"],
+    };
+
+    /// <summary>The lines of <c>provider-fields.txt</c>, without their reasons.</summary>
+    private static readonly string[] Listed = [.. Configs.Data("provider-fields.txt").Split('\n').Select(line => line.Split(" | ")[0])];
+
+    public bool IsListed => Listed.Contains($"{this}") || Listed.Contains($"{this with { Value = "*" }}");
+
+    /// <summary>A number or a switch counts only with our value. Any other text may be an id that moto chose.</summary>
+    public bool IsSetBy(ResourceGraph graph)
+    {
+        var renamed = $"{Service} {Path} is ";
+        var names = Listed.Where(line => line.StartsWith(renamed, StringComparison.Ordinal))
+            .Select(line => line[renamed.Length..])
+            .Append(Path.Split('/')[^1]);
+        var values =
+            from resource in graph.Resources
+            where Types[Service].Any(type => resource.Type.StartsWith(type, StringComparison.Ordinal))
+            from input in JsonLeaves.Of(JsonObject.Create(resource.Inputs), "")
+            where names.Any(name => input.Path.EndsWith($"/{name}", StringComparison.OrdinalIgnoreCase))
+            select input.Value;
+
+        var isLiteral = Value is "" or "true" or "false" || int.TryParse(Value, out _);
+        return isLiteral ? values.Contains(Value) : values.Any();
+    }
+
+    public override string ToString() => $"{Service} {Path}={Value}";
+}
