@@ -48,6 +48,8 @@ public sealed class OptionProviderTests
     {
         string[] watched = ["Group", "LaunchTemplate", "LoadBalancer", "Listener", "TargetGroup", "Subnet", "NatGateway"];
         var balanced = WithBalancers(Bare.Arn("acm", "certificate/0a1b2c3d-0a1b-0a1b-0a1b-0a1b2c3d4e5f"));
+        Assert.Empty(Tuned(balanced).Validate());
+
         var before = await balanced.GraphAsync();
         var left = new List<string>();
         foreach (var key in InfraConfigKeys.All.Where(key => key.Get(Bare) == key.Get(Tuned(balanced))))
@@ -76,10 +78,10 @@ public sealed class OptionProviderTests
     private static InfraConfig Tuned(InfraConfig balanced) => balanced with
     {
         InstanceType = "t3.large",
-        FallbackInstanceTypes = ["m6a.large"],
+        FallbackInstanceTypes = ["t3a.large", "m6a.large"],
         SlotsPerZone = 2,
         DedicatedMasters = true,
-        MasterInstanceType = "t3.medium",
+        MasterInstanceType = "m5.large",
         VolumeIops = 4000,
         VolumeThroughput = 250,
         AmiId = "ami-0123456789abcdef0",

@@ -70,4 +70,8 @@ def each_call_is_recorded(original, call, *arguments, **named):
 # Moto would answer with the tags of a template's creation for ever.
 LaunchTemplate.tags = property(LaunchTemplate.get_tags, lambda template, tags: None)
 
+# A group has a launch template or a mixed policy. After an update moto would answer with both, which hides the way back.
+template_of = FakeAutoScalingGroup.launch_template.fget
+FakeAutoScalingGroup.launch_template = property(lambda group: None if group.mixed_instances_policy else template_of(group))
+
 main()
