@@ -6,12 +6,13 @@ public sealed class RealPackageWarningTests
 {
     private const string Package = "AWSSDK.", OtherWarning = "OTHER1000";
 
-    /// <summary>Each analyzer of AWS has five rules: too short, too long, not the pattern, too small, too large.</summary>
+    /// <summary>Each analyzer of AWS has five rules: too short, too long, not the pattern, too small, too large. One more is shared.</summary>
     private static readonly string[] AnalyzerIds =
     [
         .. from folder in Directory.GetDirectories(Path.Combine(ProcessRun.Repository, "workshop", "standins"), $"{Package}*")
            from rule in Enumerable.Range(1000, 5)
            select $"{Path.GetFileName(folder)[Package.Length..]}{rule}",
+        "AWSSDK2000",
     ];
 
     [Theory]
