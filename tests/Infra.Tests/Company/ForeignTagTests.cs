@@ -11,7 +11,7 @@ public sealed class ForeignTagTests : PulumiTest
     public async Task Tag_ThatARefreshFindsOnARole_IsIgnoredInAnUpdateThatDoesNotRefresh()
     {
         const string type = "aws:iam/role:Role";
-        var old = new { outputs = new { tags = new { Name = "ours", CreatedBy = "a robot" } } };
+        var old = new { inputs = new { }, outputs = new { tags = new { Name = "ours", CreatedBy = "a robot" } } };
         var step = new { resourcePreEvent = new { metadata = new { op = "update", urn = FakePulumi.Urn(type, "role-task"), type, old } } };
         var onlyAnOutput = pulumi.Replay(20);
         pulumi.Answer("preview", $"""

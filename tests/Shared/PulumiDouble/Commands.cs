@@ -6,6 +6,7 @@ using Quorum.Aws;
 using Quorum.Features.Stacks.Engines;
 using Quorum.Foundation;
 using Quorum.Infra;
+using Quorum.Provisioning;
 using Quorum.Settings;
 
 namespace Quorum.PulumiDouble;
@@ -90,7 +91,7 @@ internal sealed class Commands(string buckets, LocalAccessKey administrator, str
         catch (RefusedCallException refused)
         {
             foreach (var create in refused.FailedCreates)
-                Tell(new { resOpFailedEvent = new { metadata = new { op = "create", create.Urn, create.Type, @new = create } } });
+                Tell(new { resOpFailedEvent = new { metadata = new { op = "create", create.Urn, create.Type, @new = StateOf(create) } } });
 
             TellError(refused.Urn, refused.Reason);
             throw new CliException("update failed");
@@ -100,18 +101,18 @@ internal sealed class Commands(string buckets, LocalAccessKey administrator, str
     private async Task PreviewAsync(EmbeddedEngine engine)
     {
         var plan = await engine.PreviewAsync(args.Contains("--refresh"), default);
-        var present = new { outputs = new { tags = plan.PresentTags.ToDictionary(key => key, _ => "") } };
+        var present = StateWith(new { tags = plan.PresentTags.ToDictionary(key => key, _ => "") });
         foreach (var gone in plan.Gone)
-            Tell(new { resOutputsEvent = new { metadata = new { op = "refresh", gone.Urn, gone.Type, old = gone } } });
+            Tell(new { resOutputsEvent = new { metadata = new { op = "refresh", gone.Urn, gone.Type, old = StateOf(gone) } } });
 
         foreach (var step in plan.Steps)
         {
-            var wanted = plan.Creates.FirstOrDefault(create => create.Urn == step.Urn);
+            var wanted = plan.Creates.Where(create => create.Urn == step.Urn).Select(StateOf).FirstOrDefault();
             var metadata = new { op = $"{step.Operation}".ToLowerInvariant(), step.Urn, step.Type, old = present, @new = wanted };
             Tell(new { resourcePreEvent = new { metadata } });
         }
 
-        var (old, @new) = (new { outputs = new { differ = false } }, new { outputs = new { differ = plan.ChangesState } });
+        var (old, @new) = (StateWith(new { differ = false }), StateWith(new { differ = plan.ChangesState }));
         Tell(new { resOutputsEvent = new { metadata = new { op = "same", urn = RootUrn, type = PulumiExport.RootType, old, @new } } });
         Tell(new { summaryEvent = new { resourceChanges = new { plan.Same } } });
 
@@ -181,6 +182,12 @@ internal sealed class Commands(string buckets, LocalAccessKey administrator, str
                 "getting secrets manager: passphrase must be set with PULUMI_CONFIG_PASSPHRASE or PULUMI_CONFIG_PASSPHRASE_FILE environment variables");
         await StateBucket.UseKeyAsync(provider, "kms:Decrypt");
     }
+
+    // The engine sends both inputs and outputs with every state, and the Automation API fails without either.
+    private static object StateWith(object outputs) => new { inputs = new { }, outputs };
+
+    private static object StateOf(GraphResource resource) =>
+        new { resource.Id, resource.Parent, resource.Custom, resource.Protect, resource.Inputs, outputs = new { } };
 
     private void TellError(string? urn, string message) => Tell(new { diagnosticEvent = new { urn, message, severity = "error" } });
 

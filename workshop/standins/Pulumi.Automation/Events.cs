@@ -28,14 +28,19 @@ namespace Pulumi.Automation
     /// <summary><c>create-replacement</c> → <see cref="OperationType.CreateReplacement"/>; Unknown for a word it does not know.</summary>
     internal sealed class OperationConverter : JsonConverter<OperationType>
     {
+        private static readonly Dictionary<string, OperationType> Words = Enum.GetValues<OperationType>().ToDictionary(WordOf);
+
         public override OperationType Read(ref Utf8JsonReader reader, Type type, JsonSerializerOptions options) =>
-            Enum.TryParse(reader.GetString()!.Replace("-", ""), ignoreCase: true, out OperationType found) ? found : OperationType.Unknown;
+            Words.GetValueOrDefault(reader.GetString() ?? "", OperationType.Unknown);
 
         public override OperationType ReadAsPropertyName(ref Utf8JsonReader reader, Type type, JsonSerializerOptions options) =>
             Read(ref reader, type, options);
 
         public override void Write(Utf8JsonWriter writer, OperationType value, JsonSerializerOptions options) =>
             throw new NotSupportedException();
+
+        private static string WordOf(OperationType operation) =>
+            operation == OperationType.ReadDiscard ? "discard" : JsonNamingPolicy.KebabCaseLower.ConvertName($"{operation}");
     }
 }
 
@@ -44,12 +49,40 @@ namespace Pulumi.Automation.Events
     /// <summary>One event of the engine. At most one member is set, none for a kind that nobody listens to.</summary>
     public sealed record EngineEvent(DiagnosticEvent? DiagnosticEvent, ResourcePreEvent? ResourcePreEvent, SummaryEvent? SummaryEvent)
     {
+        private static readonly JsonSerializerOptions CaseSensitive = new() { PropertyNamingPolicy = JsonNamingPolicy.CamelCase };
+
+        public PreludeEvent? PreludeEvent { get; init; }
+
         [JsonPropertyName("resOutputsEvent")]
         public ResourceOutputsEvent? ResourceOutputsEvent { get; init; }
 
         [JsonPropertyName("resOpFailedEvent")]
         public ResourceOperationFailedEvent? ResourceOperationFailedEvent { get; init; }
+
+        /// <summary>Reads a line of the event log. An incomplete event throws the same exception as in the real package.</summary>
+        internal static EngineEvent Parse(string line)
+        {
+            var read = JsonSerializer.Deserialize<EngineEvent>(line, CaseSensitive)!;
+            if (read.PreludeEvent is { } prelude) ArgumentNullException.ThrowIfNull(prelude.Config);
+            if (read.ResourcePreEvent is { } begun) RequireComplete(begun.Metadata);
+            if (read.ResourceOutputsEvent is { } done) RequireComplete(done.Metadata);
+            if (read.ResourceOperationFailedEvent is { } failed) RequireComplete(failed.Metadata);
+            return read;
+        }
+
+        private static void RequireComplete(StepEventMetadata? step)
+        {
+            if (step is null) throw new NullReferenceException("The event of a step has no metadata.");
+
+            foreach (var state in new[] { step.Old, step.New }.OfType<StepEventStateMetadata>())
+            {
+                ArgumentNullException.ThrowIfNull(state.Inputs);
+                ArgumentNullException.ThrowIfNull(state.Outputs);
+            }
+        }
     }
+
+    public sealed record PreludeEvent(IImmutableDictionary<string, string> Config);
 
     public sealed record DiagnosticEvent(string? Urn, string Message, string Severity, bool? Ephemeral);
 

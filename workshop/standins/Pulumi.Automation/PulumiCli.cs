@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Text.Json;
 using Pulumi.Automation.Commands.Exceptions;
 using Pulumi.Automation.Events;
 
@@ -49,7 +48,7 @@ internal sealed class PulumiCli(string workDir, IDictionary<string, string?> env
                 // A line without its end is still being written.
                 var end = text.LastIndexOf('\n') + 1;
                 foreach (var line in text[..end].Split('\n', StringSplitOptions.RemoveEmptyEntries))
-                    onEvent(JsonSerializer.Deserialize<EngineEvent>(line, JsonSerializerOptions.Web)!);
+                    onEvent(EngineEvent.Parse(line));
                 text = text[end..];
             }
 
