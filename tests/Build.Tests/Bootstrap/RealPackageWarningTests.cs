@@ -6,7 +6,7 @@ public sealed class RealPackageWarningTests
 {
     private const string Package = "AWSSDK.", OtherWarning = "OTHER1000";
 
-    /// <summary>Each analyzer of AWS has five rules: too short, too long, not the pattern, too small, too large. One more is shared.</summary>
+    /// <summary>Each analyzer of AWS has five rules: too short, too long, not the pattern, too small, too large.</summary>
     private static readonly string[] AnalyzerIds =
     [
         .. from folder in Directory.GetDirectories(Path.Combine(ProcessRun.Repository, "workshop", "standins"), $"{Package}*")
