@@ -77,7 +77,18 @@ internal static class RuntimeArea
     {
         if (!insists && world.Options.Obstacle is { } obstacle) return Without(obstacle);
 
-        var engine = new DockerClientBuilder().Build();
+        DockerClient engine;
+        try
+        {
+            engine = new DockerClientBuilder().Build();
+        }
+        catch (Exception unusable)
+        {
+            // This only reads Docker's configuration, and the library has another type of exception for each mistake in it.
+            return Without($"Docker's endpoint cannot be used ({unusable.Message.TrimEnd('.')}); "
+                + "choose another with docker context use, or with DOCKER_HOST");
+        }
+
         var choice = await FindAsync(world.Options.BaseImages, engine);
         try
         {

@@ -62,6 +62,13 @@ public sealed class EngineFinder(string? host = null)
             var builder = new DockerClientBuilder().WithAuthProvider(new LoopbackPush());
             client = (_host.Length == 0 ? builder : builder.WithEndpoint(new Uri(_host))).Build();
         }
+        catch (Exception error) when (_host.Length == 0)
+        {
+            throw new StageException(
+                $"Docker's current context cannot be used: {error.Message}",
+                $"Choose another with docker context use, or set {HostVariable} (ssh:// is not supported).",
+                error);
+        }
         catch (Exception error)
         {
             throw new StageException(
