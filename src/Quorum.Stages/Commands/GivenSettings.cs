@@ -1,5 +1,6 @@
 using Quorum.Commands;
 using Quorum.Features.Provisioning;
+using Quorum.Features.Stacks.Engines;
 using Quorum.Foundation;
 using Quorum.Input.Settings;
 using Quorum.Provisioning.Pinning;
@@ -47,7 +48,7 @@ public static class GivenSettings
 
     /// <summary>Warns of valid values that probably do not do what the team wants.</summary>
     internal static IEnumerable<string> OfTheProfile(QuorumSettings settings) =>
-        settings.Consent.InFiles.Concat(SecondLocalFile(settings));
+        settings.Consent.InFiles.Concat(SecondLocalFile(settings)).Concat(PulumiVariables.Warnings(settings));
 
     /// <summary>
     /// Warns of the checkout's slots, only in a run that deploys. Other commands describe the deployed cluster, whose slots may differ.

@@ -33,6 +33,10 @@ internal sealed class PulumiSession(QuorumSettings settings)
             },
         };
         if (settings.Infra.StateBackend is { Length: > 0 } backend) args.EnvironmentVariables["PULUMI_BACKEND_URL"] = backend;
+
+        // A null value removes the variable from what the CLI inherits.
+        foreach (var name in PulumiVariables.Harmful()) args.EnvironmentVariables[name] = null;
+
         try
         {
             return create
