@@ -1,3 +1,4 @@
+using Quorum.Cluster.History;
 using Quorum.Elasticsearch;
 using Quorum.Features.Declarations;
 using Quorum.Foundation;
@@ -23,7 +24,7 @@ internal sealed class ClusterDeclarations(StageContext context)
 
     private DeclarationsPlanner Planner => new(context.Settings, _declared);
 
-    private DeclarationsDeployer Deployer => new(context, _declared);
+    private DeclarationsDeployer Deployer => field ??= new(context, _declared);
 
     public static IReadOnlyList<Definition> Read(QuorumSettings settings)
     {
@@ -97,6 +98,18 @@ internal sealed class ClusterDeclarations(StageContext context)
             // The roll may repair the cluster, and this check runs again after the roll.
         }
     }
+
+    /// <summary>Says whether the folder may differ from what was last deployed. It sends no request to the cluster.</summary>
+    public async Task<bool> MayHaveChangedAsync(CancellationToken cancellation)
+    {
+        var deployed = await context.Deployed.ReadAsync(cancellation);
+        return deployed.Logins is not null || deployed.Definitions?.Content != PartContent.OfDefinitions(_declared);
+    }
+
+    /// <inheritdoc cref="DeclarationsDeployer.ApplyLoginsAsync"/>
+    public Task ApplyLoginsAsync(
+        ProvisionedCluster cluster, Func<Task> guard, IProgress<StageProgress> progress, CancellationToken cancellation) =>
+        Deployer.ApplyLoginsAsync(cluster, guard, progress, cancellation);
 
     /// <summary>Applies what the running nodes take, while the roll cannot go on. The caller holds the cluster's lock.</summary>
     /// <returns>What was applied and what waits for the roll, in sentences.</returns>

@@ -13,6 +13,10 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
 {
     public const string Title = ClusterFolder.Name + "/";
 
+    // What was done before the roll is reported together with the rest.
+    private readonly List<Change> _beforeTheRoll = [];
+    private AccountKeys? _keys;
+
     /// <summary>Refuses before the roll what the running nodes refuse, unless the deployment may cure it.</summary>
     /// <exception cref="StageException">A change cannot be made.</exception>
     public async Task RequireAsync(ProvisionedCluster cluster, CancellationToken cancellation)
@@ -50,6 +54,26 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
         return set;
     }
 
+    /// <summary>Applies the removed and the new logins, with their roles and API keys.</summary>
+    /// <param name="guard">Runs before the first change, and not at all if there is none.</param>
+    public async Task ApplyLoginsAsync(
+        ProvisionedCluster cluster, Func<Task> guard, IProgress<StageProgress> progress, CancellationToken cancellation)
+    {
+        var content = await DeclarationsReader.ReadAsync(cluster, ClusterUse.Deploy, declared, cancellation);
+        if (content is null) return;
+
+        var logins = (await CheckedChangesAsync(cluster, content, cancellation)).OfLogins();
+        if (!logins.Acts) return;
+
+        await guard();
+        var applier = await ApplierAsync(cluster, cancellation);
+        await applier.ApplyAsync(logins, cancellation);
+        _beforeTheRoll.AddRange(logins.Changes.Except(applier.NotRemoved));
+
+        await AlignKeysAsync(cluster, StageOutcome.Unchanged("", ""), cancellation);
+        foreach (var change in _beforeTheRoll) progress.Report(new(Title, $"{change}"));
+    }
+
     public async Task<StageOutcome> ApplyFolderAsync(
         ProvisionedCluster cluster,
         StageOutcome outcome,
@@ -67,8 +91,10 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
             return outcome;
         }
 
-        if (set is null) return outcome;
+        if (set is null && _beforeTheRoll.Count == 0) return outcome;
 
+        // The removed logins may have been the last thing that the folder declared.
+        set ??= new([], []);
         await NoteMissingFilesAsync(cluster, set, cancellation);
 
         IEnumerable<string> warnings = [];
@@ -81,7 +107,7 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
 
         var done = set.Changes.Where(change => change.Acts).ToList();
         foreach (var change in done) progress.Report(new(Title, $"{change}"));
-        return WithChanges(outcome, set, done, warnings);
+        return WithChanges(outcome, set with { Changes = [.. _beforeTheRoll, .. set.Changes] }, [.. _beforeTheRoll, .. done], warnings);
     }
 
     /// <returns>What was applied and what waits for the roll, in sentences.</returns>
@@ -89,7 +115,7 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
         ProvisionedCluster cluster, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
         var content = await DeclarationsReader.ReadAsync(cluster, ClusterUse.Deploy, declared, cancellation);
-        if (content is null) return [];
+        if (content is null) return Describe(_beforeTheRoll, waiting: []);
 
         await LoginProbe.TryAsync(cluster, content, declared, cancellation);
         var set = await CheckedChangesAsync(cluster, content, cancellation);
@@ -106,6 +132,11 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
         var done = rest.Changes.Where(change => change.Acts).Except(applier.NotRemoved).ToList();
         foreach (var change in done) progress.Report(new(Title, $"{change}"));
 
+        return Describe([.. _beforeTheRoll, .. done], waiting);
+    }
+
+    private static List<string> Describe(IReadOnlyList<Change> done, IReadOnlyList<Change> waiting)
+    {
         (string What, IReadOnlyList<Change> Changes)[] parts = [("was applied without the roll", done), ("waits for the roll", waiting)];
         var told = parts.Where(part => part.Changes.Count > 0);
         return [.. told.Select(part => $"Of {Title}, this {part.What}: {string.Join("; ", part.Changes)}.")];
@@ -128,6 +159,9 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
 
         var superuser = await cluster.ClientAsync(ClusterUse.Admin, cancellation);
         var keys = new AccountKeys(cluster.Secrets.Store, cluster.Secrets.Names, superuser, context.Clock);
+        if (_keys is not null) keys.IncludeChangesOf(_keys);
+        _keys = keys;
+
         var usesKeys = declared.Any(DeclaredUsers.HasKey) || logins.Any(PublishedKeys.IsAboutAKey);
         try
         {

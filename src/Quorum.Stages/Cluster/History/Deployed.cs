@@ -33,6 +33,9 @@ internal sealed record Deployed
     /// <summary>What <c>cluster/</c> declares.</summary>
     public DeployedPart? Definitions { get; init; }
 
+    /// <summary>The deployment that has applied its removed and new logins, but not yet the rest of <c>cluster/</c>.</summary>
+    public DeployedPart? Logins { get; init; }
+
     /// <summary>What the nodes had before their content last changed.</summary>
     public DeployedPart? FormerNodes { get; init; }
 

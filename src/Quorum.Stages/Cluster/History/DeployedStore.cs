@@ -33,8 +33,14 @@ internal sealed class DeployedStore(RecordStore records, QuorumSettings settings
         cancellation);
 
     /// <summary>Call this before anything is applied, so that an interrupted run leaves what it has ended protected.</summary>
-    public Task NoteDefinitionsAsync(string content, CancellationToken cancellation) =>
-        ChangeAsync(now => now with { Definitions = Own(content, now.Definitions) }, next => next.Definitions, cancellation);
+    public Task NoteDefinitionsAsync(string content, CancellationToken cancellation) => ChangeAsync(
+        now => now with { Definitions = Own(content, now.Logins ?? now.Definitions), Logins = null },
+        next => next.Definitions,
+        cancellation);
+
+    /// <inheritdoc cref="NoteDefinitionsAsync"/>
+    public Task NoteLoginsAsync(string content, CancellationToken cancellation) =>
+        ChangeAsync(now => now with { Logins = Own(content, now.Logins ?? now.Definitions) }, next => next.Logins, cancellation);
 
     public Task NoteTriedAsync(string content, CancellationToken cancellation) => ChangeAsync(
         now => now with { Tried = content == now.Nodes?.Content ? null : Own(content, now.Nodes), IsRollingBack = false },

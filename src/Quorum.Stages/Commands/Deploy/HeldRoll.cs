@@ -9,10 +9,22 @@ using Quorum.Rollout;
 namespace Quorum.Commands.Deploy;
 
 /// <summary>
-/// Applies <c>cluster/</c> when a slot holds the roll up, because a login that must end cannot wait for AWS. The run still fails.
+/// Keeps <c>cluster/</c> from waiting for AWS. Removed and new logins are applied before the roll, which may take hours or be
+/// cancelled. The rest is applied when a slot holds the roll up, and the run still fails.
 /// </summary>
 internal sealed class HeldRoll(CommandRun run, ProvisionedCluster cluster, ClusterDeclarations declarations, RemovalGuard removals)
 {
+    /// <summary>A failure is only a warning, because the roll may be what fixes the cluster.</summary>
+    public async Task ApplyLoginsAsync()
+    {
+        if (!await declarations.MayHaveChangedAsync(run.Cancellation) || !await cluster.HasFormedAsync(run.Cancellation)) return;
+
+        var whyNot = await cluster.WhyAwayAsync(run.Cancellation) ?? await TryLoginsAsync();
+        if (whyNot is null) return;
+
+        run.Output.Say($"warning: any removed or new logins will be tried again after the roll. They cannot be applied now: {whyNot}");
+    }
+
     public async Task<T> WatchAsync<T>(Task<T> step)
     {
         await WatchAsync((Task)step);
@@ -32,6 +44,22 @@ internal sealed class HeldRoll(CommandRun run, ProvisionedCluster cluster, Clust
 
             throw With(held, string.Concat(told.Select(line => $"{Environment.NewLine}{line}")));
         }
+    }
+
+    /// <returns>Why the logins were not applied, or null if they were.</returns>
+    private async Task<string?> TryLoginsAsync()
+    {
+        try
+        {
+            await declarations.ApplyLoginsAsync(cluster, GuardAsync, run.Progress, run.Cancellation);
+            return null;
+        }
+        catch (Exception failure) when (failure is StageException or ElasticsearchException or TransientPortException)
+        {
+            return failure.Message;
+        }
+
+        Task GuardAsync() => removals.RequireForLoginsAsync(cluster, run.Cancellation);
     }
 
     private static StageException With(StageException held, string lines) => held is RollEndedException { Report: var report }

@@ -66,6 +66,8 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
         await PrepareClusterAsync(run, cluster, users, declarations);
         var data = await run.Context.Upgrade.RequireDataAsync(cluster, ClusterUse.Deploy, run.Cancellation);
 
+        await held.ApplyLoginsAsync();
+
         // Save the data before an upgrade, and roll.
         var content = PartContent.OfNodes(image.Tag, cluster.Infra.Slots);
         var rollback = StandingRollback.Against(content, await run.Context.Deployed.ReadAsync(run.Cancellation), run.Context);

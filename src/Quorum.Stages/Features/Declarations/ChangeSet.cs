@@ -73,6 +73,31 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
         static bool Names(string line, Id id) => ":,".Any(end => line.Contains($"refuses {id}{end}", StringComparison.Ordinal));
     }
 
+    /// <summary>Returns only the changes that add or remove a login or its API key, and those of the logins' roles.</summary>
+    public ChangeSet OfLogins()
+    {
+        var logins = Changes.Where(AddsOrRemovesALogin).ToList();
+        var neededRoles = logins.SelectMany(login => login.Wanted?.Needs ?? []).ToHashSet();
+
+        // A role stays while a definition uses it whose own change comes later.
+        var others = Before.Values.Where(stored => !stored.IsDisabled).ExceptBy(logins.Select(login => login.Id), stored => stored.Id);
+        var freedRoles = logins.SelectMany(login => login.Stored?.Uses ?? []).Except(others.SelectMany(stored => stored.Uses)).ToHashSet();
+
+        return this with { Changes = [.. Changes.Where(change => logins.Contains(change) || IsOfTheirRoles(change))] };
+
+        bool IsOfTheirRoles(Change change) => change.Acts && (change.Wanted is null ? freedRoles : neededRoles).Contains(change.Id);
+    }
+
+    private static bool AddsOrRemovesALogin(Change change) => change.Id.Kind == Kind.User && change switch
+    {
+        { Verb: Verb.Create or Verb.Enable or Verb.Disable } => true,
+
+        // An interrupted run may have made only a part of the login.
+        { Verb: Verb.Update, Receipt.Stored: Receipt.Pending } => true,
+        { Verb: Verb.Update } => DeclaredUsers.HasKey(change.Wanted) != DeclaredUsers.HasKey(change.Stored),
+        _ => false,
+    };
+
     /// <exception cref="StageException">
     /// A file refers to something that does not exist, or would replace a built-in definition.
     /// </exception>

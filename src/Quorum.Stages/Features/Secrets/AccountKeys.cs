@@ -93,6 +93,9 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
         }
     }
 
+    /// <summary>Reports what an earlier pass of the same run has changed, too.</summary>
+    public void IncludeChangesOf(AccountKeys earlier) => _changes.AddRange(earlier._changes);
+
     /// <summary>Returns the outcome with the changes and the warnings of this object added.</summary>
     public StageOutcome AddTo(StageOutcome outcome)
     {

@@ -32,6 +32,8 @@ internal sealed class RemovalGuard(StageContext context, string? confirm)
 
     private string Root => context.Settings.Root;
 
+    private string DeclaredContent => PartContent.OfDefinitions(ClusterDeclarations.Read(context.Settings));
+
     private Input.Settings.Consent Consent => context.Settings.Consent;
 
     private MainBranch Main => MainBranch.Of(context.Settings);
@@ -82,6 +84,19 @@ internal sealed class RemovalGuard(StageContext context, string? confirm)
     /// <exception cref="StageException">It would remove something without consent, or it cannot be read what it would remove.</exception>
     public async Task RequireForDefinitionsAsync(ProvisionedCluster cluster, CancellationToken cancellation)
     {
+        await RequireListedAsync(cluster, cancellation);
+        await context.Deployed.NoteDefinitionsAsync(DeclaredContent, cancellation);
+    }
+
+    /// <summary>The same check before the roll. If it passes, only this checkout's logins count as deployed.</summary>
+    public async Task RequireForLoginsAsync(ProvisionedCluster cluster, CancellationToken cancellation)
+    {
+        await RequireListedAsync(cluster, cancellation);
+        await context.Deployed.NoteLoginsAsync(DeclaredContent, cancellation);
+    }
+
+    private async Task RequireListedAsync(ProvisionedCluster cluster, CancellationToken cancellation)
+    {
         const string notApplied = "cluster/ was not applied";
         var foreign = await OfDefinitionsAsync(await ReadAsync(cancellation), cluster, cancellation);
         if (foreign is { IsUnread: true })
@@ -89,8 +104,6 @@ internal sealed class RemovalGuard(StageContext context, string? confirm)
 
         var areListed = foreign?.Removals.TrueForAll(removal => context.ListedRemovals.Contains(removal.Key)) ?? true;
         if (!areListed) throw Refusal(notApplied, foreign!.Gap, Removal.Lines(foreign.Removals), Confirming);
-
-        await context.Deployed.NoteDefinitionsAsync(PartContent.OfDefinitions(ClusterDeclarations.Read(context.Settings)), cancellation);
     }
 
     /// <summary>Says that a deployment from this checkout undoes commits that the cluster has.</summary>
@@ -129,7 +142,18 @@ internal sealed class RemovalGuard(StageContext context, string? confirm)
 
     private async Task<Foreign?> OfDefinitionsAsync(Deployed deployed, ProvisionedCluster? cluster, CancellationToken cancellation)
     {
-        if (GapTo(deployed.Definitions) is not { } gap) return null;
+        var folder = await OfPartAsync(deployed.Definitions, cluster, cancellation);
+        var logins = await OfPartAsync(deployed.Logins, cluster, cancellation);
+        if (folder is null || logins is null) return folder ?? logins;
+
+        var gap = logins.Removals.Count > 0 ? logins.Gap : folder.Gap;
+        var removals = folder.Removals.UnionBy(logins.Removals, removal => removal.Key);
+        return new(gap, [.. removals]) { IsUnread = folder.IsUnread || logins.IsUnread };
+    }
+
+    private async Task<Foreign?> OfPartAsync(DeployedPart? part, ProvisionedCluster? cluster, CancellationToken cancellation)
+    {
+        if (GapTo(part) is not { } gap) return null;
 
         var removals = await new Removals(context).OfDefinitionsAsync(cluster, cancellation);
         if (removals is null) return new(gap, []) { IsUnread = true };

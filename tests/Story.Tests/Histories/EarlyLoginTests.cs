@@ -1,0 +1,77 @@
+using Quorum.Pipeline.Tests;
+using Quorum.Stories.Outages;
+
+namespace Quorum.Stories.Histories;
+
+/// <summary>Removed and new logins do not wait for the roll.</summary>
+public sealed class EarlyLoginTests : Story
+{
+    private const int Works = 200, Refused = 401;
+
+    internal override Shape Shape => Crew.Start;
+
+    private Crew Crew => new(Lab);
+
+    [Fact]
+    public async Task Deploy_CancelledWhileASlotHasNoInstance_HasExchangedTheLoginsAndNothingElse()
+    {
+        using var logins = await Logins.OfAsync(Lab);
+        Lab.Copy.Write("cluster/roles/former.json", """{"cluster":["monitor"]}""");
+        Lab.Copy.Write(Crew.Users, """{"cyd":{"roles":["former"],"api_key":true}}""");
+        Assert.Contains("3 changes from cluster/; disabled user bob", (await Lab.MustAsync("Deploy")).Output);
+        var (password, key) = (await logins.PasswordAsync("cyd"), await logins.KeyAsync("cyd"));
+
+        new StruckSlot(Lab, "es-c1").Do(Outage.Named("no-capacity").Begin);
+        File.Move(Lab.At("cluster/roles/former.json"), Lab.At("cluster/roles/watch.json"));
+        Lab.Copy.Write(Crew.Users, """{"ada":{"roles":["watch"],"api_key":true}}""");
+        Crew.Retain(days: 365);
+        Assert.False((await Lab.RunAsync("Deploy", interruptAt: "waiting for es-c1")).Succeeded);
+
+        Assert.Equal(Refused, await logins.StatusAsync(password));
+        Assert.Equal(Refused, await logins.StatusAsync(key));
+        Assert.Equal(Works, await logins.StatusAsync(await logins.PasswordAsync("ada"), "GET /_cluster/health"));
+        Assert.Equal(Works, await logins.StatusAsync(await logins.KeyAsync("ada"), "GET /_cluster/health"));
+        Assert.Null((await Lab.GetAsync("/_security/role"))["former"]);
+        Assert.DoesNotContain("365d", await Lab.SendAsync("GET", "/_ilm/policy/shop"));
+    }
+
+    [Fact]
+    public async Task OlderCommit_AfterAFailedRollHasRemovedALogin_DoesNotGiveItBack()
+    {
+        var old = Crew.Head;
+        await Crew.PushAsync(() => Crew.RemoveUser("bob"));
+        await Crew.PushAsync(() => Lab.BreakConfiguration());
+        Assert.False((await Crew.InTheJobAsync("Deploy")).Succeeded);
+
+        var refused = await Crew.InTheJobAsync("Deploy", old);
+
+        Assert.False(refused.Succeeded);
+        Assert.Contains("give the login back to user bob", refused.Output);
+    }
+
+    [Fact]
+    public async Task Deploy_OfALoginThatTheOldNodesRefuse_WarnsAndRollsAndKeepsTheFormerLogin()
+    {
+        using var logins = await Logins.OfAsync(Lab);
+        Lab.Copy.Write("cluster/roles/watch.json", """{"cluster":["privilege_of_a_later_version"]}""");
+        Lab.Copy.Write(Crew.Users, """{"ada":{"roles":["watch"]}}""");
+        Lab.Set("ElasticsearchVersion", "8.19.26");
+
+        var deployment = await Lab.RunAsync("Deploy", interruptAt: "back, recovered");
+
+        Assert.Matches("(?s)tried again after the roll.*refuses role watch.*back, recovered", deployment.Output);
+        Assert.Equal(Works, await logins.StatusAsync(await logins.PasswordAsync("bob")));
+    }
+
+    [Fact]
+    public async Task Deploy_WhileTheClusterIsDown_WarnsAndAppliesTheLoginsAfterTheRoll()
+    {
+        Crew.RemoveUser("bob");
+        Lab.Commit("Bob has left");
+        await Lab.StopAsync("es-a1", "es-b1", "es-c1");
+
+        var deployment = await Lab.MustAsync("Deploy");
+
+        Assert.Matches("(?s)warning: .*tried again after the roll.*disabled user bob", deployment.Output);
+    }
+}
