@@ -1,7 +1,7 @@
 namespace Quorum.Foundation;
 
 /// <summary>The commits from which advice to deploy mends a cluster, and brings nothing new.</summary>
-/// <param name="Nodes">The commit for a deployment. It is null when no branch has one with the deployed files.</param>
+/// <param name="Nodes">The commit for a deployment. It is null when none is known to have all that is deployed.</param>
 /// <param name="Stack">The same for <c>ProvisionInfra</c>.</param>
 internal sealed record DeployedCheckout(string? Nodes, string? Stack)
 {

@@ -33,6 +33,10 @@ internal sealed class Checkout(string root)
     /// <summary>Says whether this commit is HEAD or follows it. It is false for a commit that the clone lacks.</summary>
     public bool LeadsTo(string commit) => IsId(commit) && IsAncestor("HEAD", commit);
 
+    /// <summary>Says whether a commit follows another one, or has the same files in a folder. It is false if one is missing.</summary>
+    public bool HasChangesOf(string commit, string other, string folder) =>
+        IsId(commit) && IsId(other) && (IsAncestor(other, commit) || Ask("diff", "--quiet", commit, other, "--", folder) is not null);
+
     public bool IsOnABranch() => Ask("symbolic-ref", "--quiet", "HEAD") is not null;
 
     /// <summary>Returns the committer's time in seconds since 1970, or null for a commit that the clone lacks.</summary>

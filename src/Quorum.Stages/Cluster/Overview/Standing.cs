@@ -46,37 +46,22 @@ internal sealed record Standing(string? Commit, string Text)
         if (unfinished is not null) facts[0] += ", in part";
         else if (nodes.EditedIn is not null) facts[0] += ", with uncommitted edits or typed options";
 
-        var isStackAhead = unfinished is null && rollback is null && deployed.Tried is null
-            && deployed.Nodes?.OnStack is { } formerStack && formerStack != deployed.Stack?.Content && stack?.Id != nodes.Id;
-        if (isStackAhead && stack is not null) facts.Add($"the stack has {stack.Commit}");
+        // While a rollback stands, a deployment leaves the nodes alone. So the commit of cluster/ brings nothing new.
+        DeployedPart?[] parts = [rollback is null ? null : deployed.Definitions, deployed.Nodes, deployed.Stack];
+        var part = Array.Find(parts, each => each?.Commit is not null);
+        var commits = new AdvisedCommits(deployed, root, main);
+        var mending = unfinished is null ? commits.ToRepeat(part!) : commits.ToFinish(unfinished);
+        if (mending.KeepsTheStack && stack!.Id != nodes.Id) facts.Add($"the stack has {stack.Commit}");
         if (rollback is not null) facts.Add(rollback);
 
-        // While a rollback stands, a deployment leaves the nodes alone. So the commit of cluster/ brings nothing new.
-        var whole = (rollback is null || unfinished is not null ? null : deployed.Definitions?.Commit) ?? nodes;
-        var mending = new DeployedCheckout(Available(whole, checkout, main), Available(isStackAhead ? stack! : whole, checkout, main))
-        {
-            KeepsTheStack = isStackAhead,
-            Here = main.IsWorkflowsCheckout ? null : checkout.Head(),
-        };
-        if (mending.Nodes is null && whole != nodes) facts.Add($"cluster/ is from {Checkout.Short(whole.Id)}, which no branch has");
+        var whole = unfinished ?? part!.Commit!;
+        var available = commits.Available(whole);
+        if (available is null && whole != nodes) facts.Add($"cluster/ is from {Checkout.Short(whole.Id)}, which no branch has");
 
-        IEnumerable<string> distances = mending.Nodes == whole.Id || whole != nodes
+        IEnumerable<string> distances = available == whole.Id || whole != nodes
             ? Distances(checkout, nodes.Id, main.Name)
-            : [mending.Nodes is null ? "no branch has that commit" : $"it is now {Checkout.Short(mending.Nodes)}"];
+            : [available is null ? "no branch has that commit" : $"it is now {Checkout.Short(available)}"];
         return new(nodes.Id, string.Join("; ", facts.Concat(distances))) { Mending = mending, Rollback = rollback };
-    }
-
-    /// <summary>Returns a commit with these files that the reader can get, or null. A squash or a rebase makes another.</summary>
-    private static string? Available(DeployedCommit deployed, Checkout checkout, MainBranch main)
-    {
-        var head = checkout.Head();
-        if (head is null || checkout.IsReachable(deployed.Id) || (head == deployed.Id && !main.IsWorkflowsCheckout)) return deployed.Id;
-
-        // A commit of the main branch may only be missing in this clone. A workflow has fetched all, unless its clone is shallow.
-        var isUnfetched = deployed.Base is null && checkout.TimeOf(deployed.Id) is null;
-        if (isUnfetched && (checkout.IsShallow() || !main.IsWorkflowsCheckout)) return deployed.Id;
-
-        return checkout.Changes(checkout.ForkWith(deployed.Base)).FirstOrDefault(commit => checkout.FilesOf(commit) == deployed.Files);
     }
 
     private static bool IsDeployment(WorkRecord work) => Advice.To(work.Command).Deploys;

@@ -1,0 +1,115 @@
+using System.Text.Json.Nodes;
+using Quorum.Stories.Outages;
+
+namespace Quorum.Stories.Histories;
+
+/// <summary>Advice never switches to a commit that lacks something which is deployed.</summary>
+public sealed class AdvisedCommitTests : Story
+{
+    private const string DryRunFirst = "after a look at ./build.sh Deploy --dry-run";
+
+    internal override Shape Shape => Crew.Start;
+
+    private Crew Crew => new(Lab);
+
+    [Fact]
+    public async Task NewVolume_AfterAZoneExchangeThatWasCommittedLater_KeepsTheNewZone()
+    {
+        Lab.PutOption("zoneLetters", "a,b,d");
+        await Lab.MustAsync("Deploy");
+        Lab.Commit("Leave the dead zone");
+        new StruckSlot(Lab, "es-b1").Do(Outage.Named("damaged-volume").Begin);
+        await Lab.UntilAsync(status => status.Problem?.Name == "volume-damaged");
+        await Lab.MustAsync($"WipeSlot --slot-to-wipe es-b1 --new-volume --confirm {Lab.ClusterName}");
+        await Lab.UntilAsync(status => status.Problem?.Name == "no-volume");
+
+        var advice = PrintedAdvice.First((await Lab.RunAsync("Status")).Output)!;
+        advice.Edit(Lab);
+        foreach (var command in PrintedAdvice.AllCommands(advice.Line)) await Lab.MustAsync(command);
+
+        Assert.Equal(["es-a1", "es-b1", "es-d1"], Lab.Slots(await Lab.StatusAsync()).Select(slot => slot.Name));
+        await Lab.UntilAsync(Lab.IsWhole);
+    }
+
+    /// <param name="release">Releases before 1.3.0 have recorded only the commit.</param>
+    [Theory]
+    [InlineData("1.2.9")]
+    [InlineData(null)]
+    public async Task Advice_AfterANewReleaseHasProvisioned_NeverSwitchesToTheOlderOne(string? release)
+    {
+        Crew.Rewrite(text => DeployedBy(release, text));
+        var updated = await Crew.PushAsync();
+        await Lab.MustAsync("ProvisionInfra");
+        await Crew.PushAsync();
+
+        Assert.Contains($"git switch --detach {updated[..8]} && ./build.sh ProvisionInfra", await AdviceToProvisionAsync());
+        Assert.Contains(DryRunFirst, await AdviceToDeployAsync());
+    }
+
+    [Fact]
+    public async Task Advice_AfterUncommittedEditsWereProvisioned_KeepsTheStack()
+    {
+        Lab.Set("VolumeSize", "200");
+        await Lab.MustAsync("ProvisionInfra");
+        Lab.Commit("Enlarge the disks");
+
+        Assert.Contains("Deploy --skip ProvisionInfra", await AdviceToDeployAsync());
+        Assert.DoesNotMatch("git switch .* && ./build.sh ProvisionInfra", await AdviceToProvisionAsync());
+    }
+
+    [Fact]
+    public async Task Advice_AfterTheTeamsOwnResourcesWereProvisioned_KeepsTheStack()
+    {
+        await Crew.PushAsync(() => Lab.Copy.Write("infra/Queue.txt", "A resource of the team."));
+        await Lab.MustAsync("ProvisionInfra");
+
+        Assert.Contains("Deploy --skip ProvisionInfra", await AdviceToDeployAsync());
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Advice_AfterAFailedRollThatChangedTheStackOrALogin_BeginsWithADryRun(bool changesTheStack)
+    {
+        Lab.BreakConfiguration();
+        if (changesTheStack) Lab.Set("VolumeSize", "200");
+        else Crew.RemoveUser("bob");
+        Lab.Commit("Change two things");
+        Assert.False((await Lab.RunAsync("Deploy")).Succeeded);
+
+        Assert.Contains(DryRunFirst, await AdviceToDeployAsync());
+    }
+
+    [Fact]
+    public async Task Advice_AfterAnInterruptedDeploymentOfEdits_StaysInTheCheckoutThatHasThem()
+    {
+        Lab.ConfigureRecovery("70mb");
+        Assert.False((await Lab.RunAsync("Deploy", interruptAt: "back, recovered")).Succeeded);
+        Assert.DoesNotMatch("git switch|--dry-run", (await Lab.RunAsync("Status")).Output);
+
+        Lab.Commit("Recover faster");
+
+        Assert.DoesNotContain("git switch", (await Lab.RunAsync("Status")).Output);
+    }
+
+    private static string DeployedBy(string? release, string text)
+    {
+        if (release is null) return "{}";
+
+        var record = JsonNode.Parse(text)!;
+        foreach (var part in (string[])["stack", "nodes", "definitions"]) record[part]!["release"] = release;
+        return record.ToJsonString();
+    }
+
+    private async Task<string> AdviceToDeployAsync()
+    {
+        await Lab.SendAsync("DELETE", "/_ingest/pipeline/tidy");
+        return (await Lab.RunAsync("Smoke")).Output;
+    }
+
+    private async Task<string> AdviceToProvisionAsync()
+    {
+        await Lab.SilenceAgentAsync("es-c1");
+        return (await Lab.RunAsync("Verify")).Output;
+    }
+}
