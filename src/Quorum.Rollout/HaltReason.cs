@@ -112,8 +112,10 @@ public static class HaltReason
     public static Finding BackFailed(RollView view, int slot) => new(
         "rollback-failed",
         $"{view.NameOf(slot)} did not start with the earlier revision either{SlotFailure.Why(view, slot)}",
-        $"the cause is not the new revision but the slot's instance or volume: {LogsOf(view, slot)}\n{BeyondTheRevision(view, slot)}"
-            + $"\nsee {Advice.Docs("slot-will-not-start")}");
+        $"{SlotFailure.ForMissingParameter(view, slot) ?? OfTheMachine(view, slot)}\nsee {Advice.Docs("slot-will-not-start")}");
+
+    private static string OfTheMachine(RollView view, int slot) =>
+        $"the cause is not the new revision but the slot's instance or volume: {LogsOf(view, slot)}\n{BeyondTheRevision(view, slot)}";
 
     private static string BeyondTheRevision(RollView view, int slot) => SlotFailure.IsOutOfMemory(view.Ecs.Slots[slot])
         ? $"choose an instance type with more memory, then {Advice.Deploy}"

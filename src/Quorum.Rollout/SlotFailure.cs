@@ -31,6 +31,15 @@ internal static partial class SlotFailure
     internal static bool IsOutOfMemory(SlotService service) =>
         service.LastFailure?.Reason.Contains("OutOfMemory", StringComparison.Ordinal) == true;
 
+    /// <summary>Returns the advice for a task that could not get its parameters from SSM, or null for any other failure.</summary>
+    internal static string? ForMissingParameter(RollView view, int slot) =>
+        slot < view.Ecs.Slots.Length && view.Ecs.Slots[slot].LastFailure is { } failure && UnreadSecrets().IsMatch(failure.Reason)
+            ? $"its task cannot read a parameter in SSM, so its data is not the cause; {Advice.Status} says how to restore a missing one"
+            : null;
+
+    [GeneratedRegex("secret(s| data) from ssm", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
+    private static partial Regex UnreadSecrets();
+
     /// <summary>What Elasticsearch or ECS said, without what only programs need: times, class names, ECS's general remark.</summary>
     internal static string Cause(string reason) => Noise().Replace(reason, "").Trim(' ', ';', ':', ',', '.');
 
@@ -71,6 +80,8 @@ internal static partial class SlotFailure
     /// <summary>For a slot whose data path a newer version may have opened.</summary>
     public static string WaysOut(RollView view, int slot)
     {
+        if (ForMissingParameter(view, slot) is { } advice) return advice;
+
         const string second = "restored";
         var name = view.NameOf(slot);
         var lost = view.Cluster.Shards.FirstOrDefault(shard => !shard.IsMounted && !shard.HasStartedOutside(SlotSet.Of(slot)));

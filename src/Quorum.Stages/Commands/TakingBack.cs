@@ -1,5 +1,6 @@
 using Quorum.Clients.Changes;
 using Quorum.Features.Roll.Back;
+using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Roll;
 using Quorum.Rollout;
@@ -16,6 +17,7 @@ internal sealed class TakingBack(CommandRun run, ProvisionedCluster cluster)
     {
         var earlier = await new EarlierGoal(cluster.Site, run.Context.EcsCluster, run.Settings).ReadAsync(run.Cancellation);
         await cluster.Renewal(run.Progress).RequireValidAsync(earlier, run.Cancellation);
+        await RequireSecureSettingsAsync(earlier);
         return await cluster.Site.WithActiveRevisionsAsync(earlier, register, run.Cancellation);
     }
 
@@ -33,5 +35,21 @@ internal sealed class TakingBack(CommandRun run, ProvisionedCluster cluster)
         var rolled = await new ProvedRoll(run.Context, cluster).RunAsync(stage, goal, policy, run.Progress, run.Cancellation);
         await run.Context.Deployed.NoteRolledBackAsync(run.Cancellation);
         return rolled;
+    }
+
+    private async Task RequireSecureSettingsAsync(Goal earlier)
+    {
+        var needed = await cluster.Site.SecureSettingsOfAsync(earlier, run.Cancellation);
+        if (needed.Count == 0) return;
+
+        var keystore = cluster.Secrets.Names.Keystore;
+        var stored = await cluster.Secrets.Store.NamesAsync(keystore, run.Cancellation);
+        var missing = needed.Where(setting => !stored.Contains($"{keystore}/{setting}")).ToList();
+        if (missing.Count == 0) return;
+
+        var store = Advice.To("Keystore").With("--keystore-setting", missing[0]).With("--keystore-file", "FILE");
+        throw new StageException(
+            $"No slot was touched, because the earlier revision cannot start without deleted secure settings: {Words.List(missing)}.",
+            $"store each one again with {store}, then {Advice.Again}\nor revert the change in the repository, then {Advice.Deploy}");
     }
 }

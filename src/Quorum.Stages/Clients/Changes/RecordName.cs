@@ -7,6 +7,7 @@ internal static class RecordName
     public const string Curl = "/roll/curl";
     public const string Deployed = "/roll/deployed";
     public const string DeployedCommit = "/roll/deployed-commit";
+    public const string KeystoreRemovals = "/roll/keystore-removals";
     public const string LastDrain = "/roll/last-drain";
     public const string Lock = "/roll/lock";
     public const string Mend = "/roll/mend";

@@ -63,6 +63,14 @@ internal static class LossAdvice
         Refuse(lost, name => !IsOfKibana(lost.Names, name) && !IsReplacedByARevision(lost.Names, name));
     }
 
+    /// <summary>The same for a command that keeps the slots' revisions, which need every secure setting that they name.</summary>
+    /// <exception cref="StageException">A slot could not start again.</exception>
+    public static async Task RequireNoneOfPresentRevisionsAsync(StageContext context, CancellationToken cancellation)
+    {
+        var lost = await LostParameters.FindAsync(context, cancellation);
+        Refuse(lost, name => !IsOfKibana(lost.Names, name));
+    }
+
     private static void Refuse(LostParameters lost, Func<string, bool> isNeeded)
     {
         var needed = lost.OfTasks.Where(isNeeded).ToList();

@@ -29,9 +29,7 @@ internal sealed record LostParameters(
     public static async Task<LostParameters> FindAsync(StageContext context, CancellationToken cancellation)
     {
         var names = new SecretNames(context.Settings.ParameterPath, context.Settings.ClusterName);
-        var containers = await AwsFailures.Explain(
-            "The services' revisions could not be read", "ecs:Describe*, ecs:List*",
-            () => ContainersAsync(context, cancellation));
+        var containers = await ContainersAsync(context, cancellation);
         if (containers.Count == 0) return new(names, [], [], [], new HashSet<string>());
 
         var store = new SecretStore(context.Aws.Ssm, Redaction.Shared);
@@ -57,7 +55,12 @@ internal sealed record LostParameters(
 
     public static string NameOf(Secret secret) => secret.ValueFrom.Split(":parameter", 2)[^1];
 
-    private static async Task<List<ContainerDefinition>> ContainersAsync(
+    /// <summary>Returns the containers of the services' revisions.</summary>
+    public static Task<List<ContainerDefinition>> ContainersAsync(StageContext context, CancellationToken cancellation) =>
+        AwsFailures.Explain(
+            "The services' revisions could not be read", "ecs:Describe*, ecs:List*", () => ReadContainersAsync(context, cancellation));
+
+    private static async Task<List<ContainerDefinition>> ReadContainersAsync(
         StageContext context, CancellationToken cancellation)
     {
         var ecs = context.EcsCluster;

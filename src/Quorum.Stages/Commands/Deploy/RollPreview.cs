@@ -29,7 +29,7 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
     /// <summary>Stands for the name of a load balancer that is still to be made. A task only asks whether there is one.</summary>
     private const string UnknownBalancer = "planned.invalid";
 
-    private const string ForTheRenewal = "to renew the certificates";
+    private const string ForTheRenewal = "to renew the certificates", ForTheRemoval = "to remove secure settings";
 
     /// <summary>The running slots that get a new task.</summary>
     public IReadOnlyList<SlotNote> Restarts { get; private init; } = [];
@@ -84,12 +84,20 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
         var present = cluster.Infra.Slots.Select(slot => slot.Name).ToHashSet();
         var changesSlots = !present.SetEquals(context.Settings.Infra.Slots.Select(slot => slot.Name));
         var goingBack = await rollback.SlotsLeftAsync(cluster, cancellation);
+        var removed = await cluster.Site.RemovedSecureSettingsAsync(cancellation);
 
         var lines = string.Concat((lives?.Planned(rolls: renews) ?? []).Prepend(rollback.Warning).Select(line => $"{line}\n"));
-        var rolls = rollback.IsUnfinished || renews || lives is { IsCaDue: true };
+        if (removed.Count > 0) lines += $"restart {Words.List(removed.Keys)} {ForTheRemoval}\n";
+
+        var rolls = rollback.IsUnfinished || renews || removed.Count > 0 || lives is { IsCaDue: true };
         return new(lines, rolls, cluster, lives?.Refusal() ?? rollback.Refusal(changesSlots))
         {
-            Restarts = [.. SlotNote.Each(goingBack, "to finish the rollback"), .. SlotNote.Each(renews ? present : [], ForTheRenewal)],
+            Restarts =
+            [
+                .. SlotNote.Each(goingBack, "to finish the rollback"),
+                .. SlotNote.Each(renews ? present : [], ForTheRenewal),
+                .. SlotNote.Each(removed.Keys, ForTheRemoval),
+            ],
             Held = rollback.Warning,
         };
     }

@@ -3,6 +3,7 @@ using Quorum.Clients.Internet;
 using Quorum.Cluster;
 using Quorum.Cluster.Declarations;
 using Quorum.Cluster.History;
+using Quorum.Cluster.Losses;
 using Quorum.Commands.Deploy.Consent;
 using Quorum.Commands.Deploy.Spot;
 using Quorum.Commands.Local;
@@ -88,6 +89,7 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
         var after = await RemoveLeavingSlotsAsync(run, cluster);
         (outcome, rolled) = await LeaveSpotAsync(run, after, outcome, rolled);
         outcome = await AfterRollAsync(rolled, DeployKibanaAsync(run, after, image, outcome));
+        outcome = await AfterRollAsync(rolled, new KeystoreCleanup(after).FinishAsync(outcome, run.Cancellation));
         outcome = await AdviseAsync(run, after, outcome);
 
         run.Results.Rolled = rolled with { After = after };

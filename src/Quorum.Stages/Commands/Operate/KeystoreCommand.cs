@@ -1,7 +1,9 @@
 using System.Text;
 using System.Text.RegularExpressions;
+using Quorum.Cluster.Losses;
 using Quorum.Features.Images.Config;
 using Quorum.Features.Kibana;
+using Quorum.Features.Secrets;
 using Quorum.Foundation;
 using Quorum.Input.Text;
 using Quorum.Secrets;
@@ -19,7 +21,7 @@ internal sealed partial record KeystoreCommand(
 
     public override string Example => "--keystore-setting s3.client.other.secret_key --keystore-file secret.txt";
 
-    /// <summary>The work is one write, so an interrupted run leaves nothing to finish.</summary>
+    /// <summary>Each write leaves a usable keystore, so an interrupted run leaves nothing to finish.</summary>
     public override bool IsRecorded => false;
 
     private ImageKind Kind => KeystoreOf == ImageKind.Kibana.Name ? ImageKind.Kibana : ImageKind.Elasticsearch;
@@ -47,32 +49,49 @@ internal sealed partial record KeystoreCommand(
     public override async Task<StageOutcome> PreviewAsync(CommandRun run)
     {
         var secrets = (await run.ClusterAsync()).Secrets;
-        return StageOutcome.Planned(Name, $"would {(KeystoreRemove ? "delete" : "write")} {ParameterIn(secrets.Names)}");
+        return StageOutcome.Planned(Name, $"would {(KeystoreRemove ? "remove" : "write")} {ParameterIn(secrets.Names)}");
     }
 
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {
-        var secrets = (await run.ClusterAsync()).Secrets;
-        var parameter = ParameterIn(secrets.Names);
+        var cluster = await run.ClusterAsync();
+        var (store, names) = (cluster.Secrets.Store, cluster.Secrets.Names);
+        var removals = new KeystoreRemovals(store, names);
+        var parameter = ParameterIn(names);
         var wanted = KeystoreRemove ? null : TextOf(Content);
 
-        // Each write is a new version, for which the next deployment restarts every node.
-        if (await secrets.Store.ReadAsync(parameter, run.Cancellation) == wanted)
+        var stored = await store.ReadAsync(parameter, run.Cancellation);
+        var isRemoved = await removals.IsRemovedAsync(parameter, run.Cancellation);
+        if (isRemoved && wanted is null) return StageOutcome.Unchanged(Name, $"{Entry} is removed already").Advising(Advice.Deploy);
+        if (!isRemoved && stored == wanted)
             return StageOutcome.Unchanged(Name, wanted is null ? $"{Entry} is not stored" : $"{Entry} has this value already");
 
-        if (wanted is null) await secrets.Store.DeleteAsync(parameter, run.Cancellation);
-        else await secrets.Store.WriteSecretAsync(parameter, wanted, overwrite: true, run.Cancellation);
-
-        var summary = wanted is null
-            ? $"removed {Entry}; deploy now, because a task that still names it cannot start"
-            : $"stored {Entry}; the next deployment restarts with it";
+        var summary = wanted is null ? await RemoveAsync() : await StoreAsync(wanted);
         var outcome = StageOutcome.Changed(Name, summary, ("Parameter", parameter));
         var twin = TwinOf(parameter);
-        var lacksTwin = twin is not null && await secrets.Store.ReadAsync(twin, run.Cancellation) is null;
+        var lacksTwin = twin is not null && await IsAbsentAsync(twin);
         if (twin is null || lacksTwin == KeystoreRemove) return outcome.Advising(Advice.Deploy);
 
         var next = KeystoreRemove ? "remove" : "store";
         return outcome.With(StageOutcome.Warning, $"a node does not start with half a pair: {next} {Path.GetFileName(twin)} too");
+
+        async Task<string> RemoveAsync() => await new KeystoreCleanup(cluster).RemoveAsync(parameter, run.Cancellation)
+            ? $"removed {Entry}"
+            : $"removed {Entry}; the next deployment restarts without it, and then deletes its value";
+
+        async Task<string> StoreAsync(string value)
+        {
+            await removals.ForgetAsync(parameter, run.Cancellation);
+
+            // Each write is a new version, for which the next deployment restarts every node.
+            if (value == stored) return $"cancelled the removal of {Entry}";
+
+            await store.WriteSecretAsync(parameter, value, overwrite: true, run.Cancellation);
+            return $"stored {Entry}; the next deployment restarts with it";
+        }
+
+        async Task<bool> IsAbsentAsync(string name) =>
+            await store.ReadAsync(name, run.Cancellation) is null || await removals.IsRemovedAsync(name, run.Cancellation);
     }
 
     /// <summary>Returns the other half of the AWS key of an S3 client, or null.</summary>

@@ -22,7 +22,7 @@ internal sealed record RefreshInstancesCommand(string? SlotToRefresh = null) : C
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {
         var cluster = await run.ClusterAsync();
-        await LossAdvice.RequireNoneOfSlotsAsync(run.Context, run.Cancellation);
+        await LossAdvice.RequireNoneOfPresentRevisionsAsync(run.Context, run.Cancellation);
         await cluster.Renewal(run.Progress).RequireNoneExpiredAsync(run.Cancellation);
         var chosen = await ChooseAsync(run, cluster);
 

@@ -17,7 +17,7 @@ internal sealed record RestartCommand(string? SlotToRestart = null) : Command
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {
         var cluster = await run.ClusterAsync();
-        await LossAdvice.RequireNoneOfSlotsAsync(run.Context, run.Cancellation);
+        await LossAdvice.RequireNoneOfPresentRevisionsAsync(run.Context, run.Cancellation);
         await cluster.Renewal(run.Progress).RequireNoneExpiredAsync(run.Cancellation);
         var goal = await GoalAsync(run, cluster, register: true);
 

@@ -1,4 +1,5 @@
 using Quorum.Features.Images.Config;
+using Quorum.Features.Secrets;
 using Quorum.Foundation;
 using Quorum.Infra.Kibana;
 using Quorum.Secrets;
@@ -34,7 +35,7 @@ internal sealed class KibanaKeystore
         var keystore = $"{names.Path}/{ImageKind.Kibana.Keystore}/";
 
         // A token has a new name each time, so it needs no version.
-        var stored = await store.VersionsAsync(folder, cancellation);
+        var stored = await new KeystoreRemovals(store, names).RemainingAsync(folder, cancellation);
         var versions = stored
             .Where(each => !each.Key.StartsWith($"{folder}/tokens/", StringComparison.Ordinal))
             .ToDictionary(each => each.Key[(folder.Length + 1)..], each => each.Value);

@@ -79,6 +79,25 @@ public sealed class TaskDefinitions(IAmazonECS ecs, EcsClusterReader cluster)
         return await FindAsync(copy, revision, cancellation) ?? await RegisterAsync(copy, cancellation);
     }
 
+    /// <summary>Returns a revision that lacks these secure settings, and is like the given one in all else.</summary>
+    internal async Task<string> WithoutSecureSettingsAsync(
+        string revision, IReadOnlyList<string> settings, string clusterName, string slot, CancellationToken cancellation)
+    {
+        var present = await cluster.FreshDefinitionAsync(revision, cancellation)
+            ?? throw new StageException($"{revision} does not exist any more", Advice.Status);
+
+        var container = TaskDefinitionSpec.ContainerOf(present)!;
+        container.Secrets.RemoveAll(secret => settings.Contains(TaskSecrets.SettingIn(secret.Name)));
+        if (container.Environment.Find(variable => variable.Name == SecureSettings.Variable) is { } fingerprint)
+        {
+            fingerprint.Value = SecureSettings.Without(fingerprint.Value, settings);
+            if (fingerprint.Value.Length == 0) container.Environment.Remove(fingerprint);
+        }
+
+        var copy = CopyOf(present, clusterName, slot);
+        return await FindAsync(copy, null, cancellation) ?? await RegisterAsync(copy, cancellation);
+    }
+
     /// <summary>Returns a copy of the revision that has the label of this restart.</summary>
     /// <param name="register">False writes nothing, and returns a placeholder for a copy that is still to be made.</param>
     internal async Task<string> ForRestartAsync(

@@ -1,3 +1,4 @@
+using Quorum.Features.Secrets;
 using Quorum.Rollout;
 
 namespace Quorum.Secrets;
@@ -37,9 +38,13 @@ public sealed record SecureSettings(IReadOnlyDictionary<string, long> Versions)
         var differing = Entries(Fingerprint).ToHashSet();
         differing.SymmetricExceptWith(Entries(fingerprint ?? ""));
         return differing.Select(entry => entry.Split('=')[0]).Where(setting => !IsQuorums(setting));
-
-        static string[] Entries(string text) => text.Split(',', StringSplitOptions.RemoveEmptyEntries);
     }
+
+    /// <summary>Returns a fingerprint without these settings.</summary>
+    internal static string Without(string fingerprint, IReadOnlyList<string> settings) =>
+        string.Join(',', Entries(fingerprint).Where(entry => !settings.Contains(entry.Split('=')[0])));
+
+    private static string[] Entries(string fingerprint) => fingerprint.Split(',', StringSplitOptions.RemoveEmptyEntries);
 
     internal static string PasswordParameter(SecretNames names) =>
         $"{names.Keystore}/{Encryption}password.{PasswordId}";
@@ -49,7 +54,7 @@ public sealed record SecureSettings(IReadOnlyDictionary<string, long> Versions)
     public static async Task<SecureSettings> ReadAsync(
         SecretStore store, SecretNames names, ElasticsearchVersion version, CancellationToken cancellation)
     {
-        var found = await store.VersionsAsync(names.Keystore, cancellation);
+        var found = await new KeystoreRemovals(store, names).RemainingAsync(names.Keystore, cancellation);
         return new(found
             .Select(each => (Setting: each.Key[(names.Keystore.Length + 1)..], Version: each.Value))
             .Where(each => version >= EncryptsStateFrom || !each.Setting.StartsWith(Encryption, StringComparison.Ordinal))

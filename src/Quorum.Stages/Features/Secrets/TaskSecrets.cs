@@ -56,5 +56,14 @@ public sealed record TaskSecrets(InfraOutputs Infra, TlsState? Tls)
         variable.StartsWith("QUORUM_TLS_", StringComparison.Ordinal)
         || variable.StartsWith("QUORUM_HTTPS_", StringComparison.Ordinal);
 
+    /// <summary>Returns the team's secure setting that a variable holds, or null for any other variable.</summary>
+    internal static string? SettingIn(string variable)
+    {
+        if (!variable.StartsWith(KeystorePrefix, StringComparison.Ordinal)) return null;
+
+        var setting = variable[KeystorePrefix.Length..];
+        return SecureSettings.IsQuorums(setting) ? null : setting;
+    }
+
     private string Arn(string parameter) => Infra.ParameterArn(parameter);
 }

@@ -9,7 +9,8 @@ using Quorum.Rollout;
 namespace Quorum.Commands.Deploy.Consent;
 
 /// <summary>
-/// Keeps a deployment from bringing back what a person has rolled back. The nodes stay as they are, and still get new certificates.
+/// Keeps a deployment from bringing back what a person has rolled back. The nodes keep their configuration.
+/// They still get new certificates, and lose the secure settings that were removed.
 /// </summary>
 internal sealed class StandingRollback
 {
@@ -72,8 +73,10 @@ internal sealed class StandingRollback
     {
         var finished = await new TakingBack(run, cluster).RunAsync(stage, ecsAlone: false);
 
-        // A slot that went back in an earlier run still has the certificate of that day.
-        if (await cluster.Certificates.ReadAsync(run.Cancellation) is not { AreNodesDue: true }) return finished;
+        // A slot that went back in an earlier run still has the certificate and the secure settings of that day.
+        var isDue = await cluster.Certificates.ReadAsync(run.Cancellation) is { AreNodesDue: true };
+        var removed = await cluster.Site.RemovedSecureSettingsAsync(run.Cancellation);
+        if (!isDue && removed.Count == 0) return finished;
 
         var (outcome, rolled) = await RenewAsync(run, cluster, stage);
         return new(outcome.With("Rollback", finished.Outcome.Summary), rolled);
@@ -91,7 +94,7 @@ internal sealed class StandingRollback
             Target = revisions.GetValueOrDefault(slot.Name, service.TaskDefinition!),
             Version = service.Version,
         });
-        var goal = new Goal(cluster.Infra.ClusterName, slots);
+        var goal = await cluster.Site.WithoutRemovedSecureSettingsAsync(new(cluster.Infra.ClusterName, slots), run.Cancellation);
         var policy = RollPolicies.For(run.Settings);
         return await new ProvedRoll(_context, cluster).RunAsync(stage, goal, policy, run.Progress, run.Cancellation);
     }
