@@ -16,13 +16,18 @@ internal sealed record DeployedCheckout(string? Nodes, string? Stack)
     /// <summary>The commit that the reader's checkout has. It is null in a job, whose advice is read somewhere else.</summary>
     public string? Here { get; init; }
 
+    /// <summary>The reader's checkout contains the stack's commit, so a deployment from there need not skip the stack.</summary>
+    public bool HasTheStackHere { get; init; }
+
     /// <param name="command">The advice as a command line.</param>
     public string Write(Advice advice, string command)
     {
         var isOfTheStack = advice.Target == Advice.ProvisionInfra.Target;
-        if ((isOfTheStack ? Stack : Nodes) is not { } commit) return $"{LookFirst} {command} --dry-run, {command}";
+        var commit = isOfTheStack ? Stack : Nodes;
+        var skipsTheStack = KeepsTheStack && !isOfTheStack && (commit is not null || !HasTheStackHere);
+        if (skipsTheStack) command += $" --skip {Advice.ProvisionInfra.Target}";
+        if (commit is null) return $"{LookFirst} {command} --dry-run, {command}";
 
-        if (KeepsTheStack && !isOfTheStack) command += $" --skip {Advice.ProvisionInfra.Target}";
         return commit == Here ? command : $"git switch --detach {commit[..ShortId]} && {command}";
     }
 }

@@ -78,6 +78,8 @@ public sealed class AdvisedCommitTests : Story
         Assert.False((await Lab.RunAsync("Deploy")).Succeeded);
 
         Assert.Contains(DryRunFirst, await AdviceToDeployAsync());
+        Lab.SwitchTo("HEAD~1");
+        Assert.Equal(changesTheStack, (await Lab.RunAsync("Smoke")).Output.Contains("--skip ProvisionInfra --dry-run"));
     }
 
     [Fact]

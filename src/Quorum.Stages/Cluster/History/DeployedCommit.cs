@@ -14,6 +14,9 @@ internal sealed record DeployedCommit(DatedCommit Commit, string? EditedIn = nul
     private const string Edited = "edited-in", Made = "made", After = "after", OfMain = "base", OfFiles = "files";
     private const int ShortestId = 40;
 
+    /// <summary>These only say how a run checks the cluster, so the commit still has all that was deployed.</summary>
+    private static readonly string[] OptionsOfChecks = ["--write-probe", "--write-proof"];
+
     public string Id => Commit.Id;
 
     /// <summary>
@@ -40,7 +43,7 @@ internal sealed record DeployedCommit(DatedCommit Commit, string? EditedIn = nul
         if (head is null) return null;
 
         // A workflow puts files of its own into the checkout, and its options stand in the repository.
-        var isTyped = Invocation.Current?.Shaping(Advice.Deploy).Any() == true;
+        var isTyped = Invocation.Current?.Shaping(Advice.Deploy).Any(option => !OptionsOfChecks.Contains(option.Name)) == true;
         var isEdited = !main.IsCheckedOut && (isTyped || checkout.IsDirty());
         var fork = main.IsCheckedOut ? head : checkout.ForkWithBranch(main.Name);
         return new(new DatedCommit(head, checkout.TimeOf(head)), isEdited ? PlaceOf(root) : null)

@@ -41,6 +41,7 @@ internal sealed class AdvisedCommits(Deployed deployed, string root, MainBranch 
         return new(isUnsafe ? null : commit, lacksTheStack ? WithItsEdits(stack.Commit!) : commit)
         {
             KeepsTheStack = lacksTheStack,
+            HasTheStackHere = lacksTheStack && _checkout.Contains(stack.Commit!.Id),
             Here = Here,
         };
     }
