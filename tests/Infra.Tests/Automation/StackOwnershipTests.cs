@@ -123,11 +123,23 @@ public sealed class StackOwnershipTests
         Assert.Equal(isRefused, await RefusalAsync(state, service: "ACTIVE") is WrongStackException);
     }
 
+    [Fact]
+    public async Task NewStack_BesideAServiceThatStillDrains_IsRefused() =>
+        Assert.IsType<WrongStackException>(await RefusalAsync(StackState.Missing, service: "DRAINING"));
+
+    [Fact]
+    public async Task Stack_WithTheEcsClusterInABackendThatOnlyMayBeTheRecordedOne_IsRefused()
+    {
+        var state = StackState.Missing with { Owner = new("quorum-local", null, null, HasEcsCluster: true) };
+
+        Assert.IsType<WrongStackException>(await RefusalAsync(state, service: "ACTIVE", backend: "s3://state"));
+    }
+
     /// <summary>The cluster's record names this stack as its home. The account lists one service and one volume.</summary>
     private static async Task<Exception?> RefusalAsync(
-        StackState state, string service = "INACTIVE", string volume = "deleted", Exception? failure = null)
+        StackState state, string service = "INACTIVE", string volume = "deleted", Exception? failure = null, string backend = "")
     {
-        const string record = """{"home":{"stack":"local","backend":""},"runs":[]}""";
+        var record = $$"""{"home":{"stack":"local","backend":"{{backend}}"},"runs":[]}""";
         var clients = new StackClients(
             Scripted.Client<IAmazonECS>(Answer),
             Scripted.Client<IAmazonEC2>(Answer),

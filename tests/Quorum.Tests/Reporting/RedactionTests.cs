@@ -177,5 +177,29 @@ public sealed class RedactionTests : IDisposable
         Assert.DoesNotContain(Password, redaction.Apply(Password));
     }
 
+    [Theory]
+    [InlineData("sixsix", "sixsix")]
+    [InlineData("first\n0123456789abcdef", "0123456789abcdef")]
+    [InlineData("first\n-0123456789abcdef", "-0123456789abcdef")]
+    public void Secret_OrItsLineThatIsJustLongEnough_IsRedacted(string secret, string printed)
+    {
+        _redaction.Add(secret);
+
+        Assert.Equal(Redaction.Mark, _redaction.Apply(printed));
+    }
+
+    [Fact]
+    public void Secret_ThatSharesALineWithAKnownOne_IsStillRegistered()
+    {
+        _redaction.Add("a line of both secrets\nonly in the first secret");
+        _redaction.Add("a line of both secrets\nonly in the second secret");
+
+        Assert.Equal(Redaction.Mark, _redaction.Apply("only in the second secret"));
+    }
+
+    [Fact]
+    public void Variable_WithAHarmlessSuffixInTheMiddle_IsSecret() =>
+        Assert.True(SecretVariables.IsSecret("ACTIONS_ID_TOKEN_REQUEST_TOKEN"));
+
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 }

@@ -35,6 +35,7 @@ public sealed class LockTests
     [Theory]
     [InlineData(true, 0, true)]
     [InlineData(false, 0, false)]
+    [InlineData(false, 90, false)]
     [InlineData(false, 91, true)]
     public async Task Acquire_OfADeadRunsLock_WaitsForItsExpiryUnlessItRanHere(bool ranHere, int seconds, bool isTaken)
     {
@@ -144,6 +145,39 @@ public sealed class LockTests
 
         Assert.Same(thrown, await Record.ExceptionAsync(() => Lock.KeepDuringAsync(work.Task)));
         Assert.Same(thrown, await Record.ExceptionAsync(() => Lock.ReleaseAsync().AsTask()));
+    }
+
+    [Fact]
+    public async Task Lock_OfAnotherRunWithTheSameName_IsNeitherTakenNorRenewedNorFreed()
+    {
+        _versions.Add(HeldBy(Ann.Name));
+
+        await Stored.AcquireAsync(Ann, Make.Now, Expiry, default);
+        await Stored.HeartbeatAsync(Ann, Make.Now, default);
+        await Stored.ReleaseAsync(Ann, default);
+
+        Assert.Single(_versions);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public async Task Acquire_OvertakenBetweenItsReadAndItsWrite_DoesNotHoldTheLock(int earlierVersions)
+    {
+        _versions.AddRange(Enumerable.Repeat("free", earlierVersions));
+        var overtaken = new SsmLock(new(Scripted.Client<IAmazonSimpleSystemsManagement>(AnswerAfterBob), "/quorum/test"));
+
+        Assert.False((await overtaken.AcquireAsync(Ann, Make.Now, Expiry, default)).Held);
+
+        object AnswerAfterBob(object request)
+        {
+            if (request is not PutParameterRequest put || _versions.Count > earlierVersions) return Answer(request);
+
+            _versions.Add(HeldBy("Bob", follows: earlierVersions));
+            return put.Overwrite == true
+                ? Answer(request)
+                : throw new ParameterAlreadyExistsException("it exists") { StatusCode = HttpStatusCode.BadRequest };
+        }
     }
 
     private static string HeldBy(string name, int follows = 0, string host = "elsewhere") =>

@@ -191,6 +191,37 @@ public sealed class PlacementRuleTests
         Assert.Equal((kind, rule), (later.Kind, later.Why?.Name));
     }
 
+    [Fact]
+    public void Roll_WithOneCopyMoreThanALimitHasPlacesFor_Halts()
+    {
+        ShardView[] hot = [.. Shards(3).Select(shard => shard with { Tiers = [SlotRoles.Hot] })];
+        const string why = "leaves places for 5 of 6 copies", limit = "routing.allocation.total_shards_per_node";
+
+        AssertHalts(Decide([.. hot.Select(shard => shard with { MostPerNode = 1 })]), why, $"index.{limit}");
+        AssertHalts(Decide(hot, mostPerNode: 1), why, $"cluster.{limit}");
+    }
+
+    [Fact]
+    public void Index_WithOnlyOneShardOnTheRestartingSlot_CannotReturn()
+    {
+        var (first, second) = (OnA1AndC2 with { Filter = OnlyA1 }, Make.Shard("logs", 1, 0, 2) with { Filter = OnlyA1 });
+        var view = View(first, seen => seen with { Cluster = seen.Cluster with { Shards = [first, second] } });
+
+        Assert.NotNull(PlacementRules.Find(view, SlotSet.Of(5)));
+    }
+
+    [Theory]
+    [InlineData(0, true)]
+    [InlineData(1, false)]
+    [InlineData(2, false)]
+    public void Slot_ForAShard_NeedsBothItsTierAndItsFilter(int slot, bool mayHold)
+    {
+        var inZoneA = AllocationFilter.Of(["index.routing.allocation.include._name=es-a*"]);
+        var shard = OnA1AndC2 with { Tiers = [SlotRoles.Hot], Filter = inZoneA };
+
+        Assert.Equal(mayHold, PlacementRules.MayHold(View(shard), shard, slot));
+    }
+
     private static ShardView[] Shards(int count) =>
         [.. Enumerable.Range(0, count).Select(number => Make.Shard("logs", number, 0, 5))];
 

@@ -134,6 +134,9 @@ public sealed class DeployedCommitTests : IDisposable
     [InlineData("refs/heads/feature", "", "work", false, false)]
     [InlineData("refs/pull/7/merge", "main", "work", false, true)]
     [InlineData("refs/heads/main", "", "elsewhere", false, false)]
+    [InlineData("refs/heads/main-2", "", "work", false, false)]
+    [InlineData("refs/pull/7/merge", "main-2", "work", false, false)]
+    [InlineData("refs/pull/7/merge", "main", "elsewhere", false, false)]
     public void Workflow_OnARef_IsTheMainBranchOnlyInItsOwnCheckout(
         string reference, string target, string root, bool isMain, bool isPreview)
     {
@@ -148,6 +151,9 @@ public sealed class DeployedCommitTests : IDisposable
         var main = new MainBranch("main", _folder[root], variables.GetValueOrDefault);
 
         Assert.Equal((isMain, isPreview), (main.IsCheckedOut, main.IsPreviewed));
+
+        variables.Remove("GITHUB_ACTIONS");
+        Assert.False(main.IsWorkflowsCheckout);
     }
 
     [Fact]
@@ -165,6 +171,25 @@ public sealed class DeployedCommitTests : IDisposable
         Assert.All(parsed, commit => Assert.Matches("^[0-9a-f]{40}$", commit.Newest.Id));
         Assert.All(parsed, commit => Assert.Equal(commit, DeployedCommit.Parse($"{commit}")));
     }
+
+    [Fact]
+    public void Workflow_WithoutTheDeployedCommit_IsTrustedOnlyInAShallowCloneAfterACleanDeploymentOfMain()
+    {
+        var ofMain = new DeployedCommit(new DatedCommit(new('a', 40), 0));
+        Clone("--depth", "1");
+
+        Assert.True(IsTrusted(ofMain, Theirs));
+        Assert.False(IsTrusted(ofMain, Ours));
+        Assert.False(IsTrusted(ofMain with { Base = new('b', 40) }, Theirs));
+        Assert.False(IsTrusted(ofMain with { EditedIn = "elsewhere" }, Theirs));
+
+        static bool IsTrusted(DeployedCommit commit, string root) =>
+            Gap.Between(commit, root, isMainsWorkflow: true, Advice.Deploy) is null;
+    }
+
+    [Fact]
+    public void Desk_ThatHasNotFetchedANewerCommit_IsToldThatItIsOlder() =>
+        Assert.Contains("is older than", WhyUnknown(new(new DatedCommit(new('a', 40), long.MaxValue)), Ours), StringComparison.Ordinal);
 
     private static string? WhyUnknown(DeployedCommit deployed, string root) =>
         Gap.Between(deployed, root, isMainsWorkflow: false, Advice.Deploy)?.Why;

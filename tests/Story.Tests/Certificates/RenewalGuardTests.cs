@@ -114,6 +114,67 @@ public sealed class RenewalGuardTests : Story
         });
     }
 
+    [Fact]
+    public async Task Roll_InWhichTheHttpsCertificateExpires_NeitherStopsNorStartsANode()
+    {
+        var revision = await SwitchHttpsAsync(new TeamCa(Lab.Clock.Now), days: 30);
+        await Lab.StopAsync("es-a1");
+        await Lab.OnClusterAsync(async cluster =>
+        {
+            var guard = NewGuard();
+            await guard.StartAsync(0, revision, Lab.Cancellation);
+            await guard.FreshenAsync(Lab.Cancellation);
+
+            await Lab.PassAsync(31 * Day);
+
+            await Assert.ThrowsAsync<RefusedPortException>(async () => await guard.StopAsync(1, Lab.Cancellation));
+            await Assert.ThrowsAsync<RefusedPortException>(async () => await guard.StartAsync(1, null, Lab.Cancellation));
+            return await Assert.ThrowsAsync<RefusedPortException>(async () => await NewGuard().StartAsync(1, null, Lab.Cancellation));
+
+            ExpiryGuard NewGuard() => new(cluster.Site.Ecs, cluster.Renewal(Lab.Quiet), Lab.Clock);
+        });
+    }
+
+    [Fact]
+    public async Task Date_NotedLaterThanTheCertificatesEnd_IsCorrected()
+    {
+        var lives = await LivesAsync();
+        var wrong = lives.State with { Signed = lives.Signed with { Ends = lives.Signed.Ends + (2 * Day) } };
+        await Lab.OnClusterAsync(cluster =>
+            cluster.Secrets.Store.WriteAsync(cluster.Secrets.Names.TlsState, wrong.ToText(), overwrite: true, Lab.Cancellation));
+
+        await RenewedByAsync(renewal => renewal.CorrectDatesAsync(Lab.Cancellation));
+
+        Assert.Equal(lives.Signed.Ends, (await LivesAsync()).Signed.Ends, Day);
+    }
+
+    [Fact]
+    public async Task Ca_WithoutItsKey_StaysWhileTheStoredCertificatesAreValidOrARotationHasTheNextCa()
+    {
+        await DeleteAsync(names => [names.CurrentCa]);
+        var (lives, now) = (await LivesAsync(), Lab.Clock.Now);
+        var valid = new Signing(now - (100 * Day), Ends: now + Day, FormerEnds: now - Day);
+
+        Assert.Equal(Nothing, await RestoredAsync(lives with { Signed = valid }));
+
+        using var next = CertificateAuthority.Create(Lab.ClusterName, now);
+        await Lab.OnClusterAsync(cluster =>
+            cluster.Secrets.Store.WriteSecretAsync(cluster.Secrets.Names.NextCa, next.ToPem(), overwrite: true, Lab.Cancellation));
+
+        Assert.Equal(Nothing, await RestoredAsync(lives with { State = new(2, 2, RotationStep.Certificates), FormerSigned = valid }));
+        Assert.Equal(Nodes, await RestoredAsync(lives with { State = new(2, 1, RotationStep.Trust), Signed = valid with { Ends = now } }));
+
+        Task<string> RestoredAsync(CertificateLives seen) => RenewedByAsync(renewal => renewal.RestoreAsync(seen, Lab.Cancellation));
+    }
+
+    [Fact]
+    public async Task Ca_WithItsKey_StaysWhenExpiredCertificatesAreRestored()
+    {
+        await Lab.PassAsync(400 * Day);
+
+        Assert.Equal(Nodes, await RenewedByAsync(RestoreAsync));
+    }
+
     private Task<Renewed> DeployAsync(CertificateRenewal renewal) =>
         renewal.RenewWhatIsDueAsync(clientsRestarted: false, Lab.Cancellation);
 

@@ -1,0 +1,19 @@
+using Quorum.Features.Provisioning;
+using Quorum.Foundation;
+using Quorum.Infra.Components;
+
+namespace Infra.Tests.Guards;
+
+public sealed class ZoneExchangeTests
+{
+    [Theory]
+    [InlineData("abd", false)]
+    [InlineData("ade", true)]
+    public void Zones_ExchangedForTheDeclaredOnes_MustLeaveOneAtATime(string present, bool isRefused)
+    {
+        var plan = new AddressPlan(Configs.Small.VpcCidr);
+        var zones = present.Select((letter, place) => new StackZone($"{letter}", plan.Private(place), HasNat: false));
+
+        Assert.Equal(isRefused, Record.Exception(new ZoneExchange(Configs.Small, [.. zones]).RequireRoom) is StageException);
+    }
+}

@@ -1,0 +1,96 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Quorum.Features.Renewal;
+using Quorum.Features.Secrets.Certificates;
+using Quorum.Secrets;
+using Quorum.Tests.Smoke;
+
+namespace Quorum.Tests.Guards;
+
+/// <summary>The dates in these tests all differ, so comparing the wrong one fails.</summary>
+public sealed class CertificatePeriodTests
+{
+    private static readonly CertificateLives Lives =
+        new(Day(0), TlsState.First, new(Day(-1), Day(364), Day(100)), new(Day(-500), Day(2000)), [new("es-a1", Day(200), null)]);
+
+    [Theory]
+    [InlineData(10, 20, 30, 40)]
+    [InlineData(40, 10, 20, 30)]
+    [InlineData(30, 40, 10, 20)]
+    [InlineData(20, 30, 40, 10)]
+    public void FirstEnd_OfAllCertificates_IsTheEarliest(int running, int stored, int https, int former)
+    {
+        var lives = Lives with
+        {
+            Slots = [new("es-a1", Day(200), new(Day(-9), Day(90))), new("es-b1", Day(running), new(Day(-2), Day(https)))],
+            Signed = Lives.Signed with { Ends = Day(stored) },
+            FormerSigned = Lives.Signed with { Ends = Day(former) },
+        };
+
+        Assert.Equal(Day(10), lives.FirstEnd);
+    }
+
+    [Theory]
+    [InlineData(-1, false)]
+    [InlineData(0, true)]
+    public void Deadline_AtItsExactTime_IsReached(int seconds, bool isReached)
+    {
+        var withHttps = At(Day(50)) with { Slots = [new("es-a1", Day(200), new(Day(-9), Day(50)))] };
+
+        Assert.Equal(isReached, At(Lives.NodesDueFrom).AreNodesDue);
+        Assert.Equal(isReached, At(Lives.CaDueFrom).IsCaDue);
+        Assert.Equal(isReached, At(Day(200)).Refusal() is not null);
+        Assert.Equal(isReached, withHttps.HasHttpsExpired);
+
+        CertificateLives At(DateTimeOffset deadline) => Lives with { Now = deadline.AddSeconds(seconds) };
+    }
+
+    [Fact]
+    public void StoredCertificates_SignedYesterday_AreFreshWhateverTheNodesStillUse() => Assert.False(Lives.AreStale);
+
+    [Fact]
+    public void Nodes_StartedBetweenSignings_EachKeepTheEndOfTheirOwnCertificate()
+    {
+        var first = Signing.Of(new(Day(0), Day(100)));
+        var second = first.Then(new(Day(10), Day(110)), [Day(5)]);
+
+        var third = second.Then(new(Day(20), Day(120)), [Day(15), Day(5)]);
+
+        Assert.Equal(Day(100), third.EndsFor(Day(5)));
+        Assert.Equal(Day(110), third.EndsFor(Day(15)));
+        Assert.Equal(Day(120), third.EndsFor(third.At));
+        Assert.Equal(Day(100), third.FormerEnds);
+        Assert.Equal(first, third.Former?.Former);
+    }
+
+    [Fact]
+    public void FormerGeneration_Replaced_KeepsItsEndForTheNodesThatUseIt()
+    {
+        var lives = Lives with
+        {
+            FormerSigned = Signing.Of(new(Day(-300), Day(65))),
+            Slots = [new("es-a1", Day(65), null) { Started = Day(-200), HasFormerGeneration = true }],
+        };
+
+        var state = lives.With(new(Day(0), Day(365)), lives.FormerGeneration);
+
+        Assert.Equal(Day(65), state.FormerSigned!.EndsFor(Day(-200)));
+    }
+
+    [Fact]
+    public void Chain_WhoseYoungerCertificateEndsFirst_EndsWithThatOne()
+    {
+        var chain = $"{Certificate(Day(0), Day(90))}\n{Certificate(Day(10), Day(20))}";
+
+        Assert.Equal(Day(20), CertificateLife.ShortestOf(chain).Ends);
+
+        static string Certificate(DateTimeOffset begins, DateTimeOffset ends)
+        {
+            using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+            using var certificate = new CertificateRequest("CN=test", key, HashAlgorithmName.SHA256).CreateSelfSigned(begins, ends);
+            return certificate.ExportCertificatePem();
+        }
+    }
+
+    private static DateTimeOffset Day(int number) => Healthy.Now.AddDays(number);
+}

@@ -1,0 +1,79 @@
+using Quorum.Rollout;
+using Quorum.Rollout.Cases;
+using Quorum.Rollout.Reshaping;
+using Quorum.Rollout.Rules;
+using Quorum.Tests.Rollout;
+
+namespace Quorum.Tests.Guards;
+
+/// <summary>Each test has a case that a rule lets through, and the nearest ones that it must not.</summary>
+public sealed class RollBoundaryTests
+{
+    private static readonly Goal Goal = Make.Goal(3, 2);
+    private static readonly SlotSet A1 = SlotSet.Of(0), ZoneA = SlotSet.Of(0, 1);
+    private static readonly Observation Calm = Make.Calm(Goal);
+    private static readonly Observation Yellow = Calm with { Cluster = Calm.Cluster with { Health = HealthStatus.Yellow } };
+
+    [Fact]
+    public void Yellow_AfterAFailedAllocation_LetsOnlyThatOutdatedSlotRestart()
+    {
+        var failed = Make.Shard("logs", 0, 2) with { Failure = new(A1, "no such file") };
+        var seen = Yellow with { Cluster = Yellow.Cluster with { Shards = [failed] } };
+
+        Assert.Null(ClusterRules.Green(View(seen), A1));
+        Assert.NotNull(ClusterRules.Green(View(seen), ZoneA));
+        Assert.NotNull(ClusterRules.Green(new(seen, Make.Goal(3, 2, revision: 1), Policy.Default), A1));
+    }
+
+    [Fact]
+    public void Yellow_WhileASlotRunsWithoutItsData_LetsOnlyThatSlotRestart()
+    {
+        var view = View(Yellow with { Record = Yellow.Record with { Nodes = ["former"] } });
+
+        Assert.Null(ClusterRules.Green(view, A1));
+        Assert.NotNull(ClusterRules.Green(view, ZoneA));
+    }
+
+    [Fact]
+    public void Yellow_ForAnHour_LetsOnlyARollbackContinue()
+    {
+        var stuck = Yellow with { Memory = Yellow.Memory with { StuckSince = Make.Now.AddHours(-1) } };
+
+        Assert.Null(ClusterRules.Green(View(stuck, Policy.Default with { TakesBack = true }), A1));
+        Assert.NotNull(ClusterRules.Green(View(stuck), A1));
+    }
+
+    [Fact]
+    public void Copy_OutsideTheSetThatDoesNotServe_IsNotMistakenForAMove()
+    {
+        var shard = new ShardView("logs", 0, [new(0, true, CopyState.Started, true), new(2, false, CopyState.Initializing, false)]);
+        var view = View(Calm with { Cluster = Calm.Cluster with { Shards = [shard] } });
+
+        Assert.False(CopyRules.CopyOutsideSet(view, A1)!.IsPassing);
+    }
+
+    [Theory]
+    [InlineData(0, false)]
+    [InlineData(-1, true)]
+    public void Stop_OfASetWithOneRunningNode_NeedsTimeForAWholeRestart(int spareSeconds, bool isRefused)
+    {
+        var policy = Policy.Default with { StopsAt = Make.Now.AddSeconds(spareSeconds) + Policy.Default.RestartTime };
+        var view = View(Calm with { Cluster = Calm.Cluster with { Joined = Goal.All - A1 } }, policy);
+
+        Assert.Equal(isRefused, TimeLeft.Against(view, new(DecisionKind.Stop, ZoneA)) is not null);
+    }
+
+    [Fact]
+    public void DrainedShard_AfterAFailedPoll_MayStillHaveFilesOnItsFormerSlot()
+    {
+        var moving = new ShardView("logs", 0, [new(2, true, CopyState.Relocating, true) { Target = 4 }]);
+        var files = new LeftFiles(A1);
+        files.Note(Calm.Cluster);
+
+        files.Note(ClusterSnapshot.Unreachable(Make.Now, "no answer", 6));
+
+        Assert.NotEmpty(files.Note(Calm.Cluster with { Shards = [moving] }));
+    }
+
+    private static RollView View(Observation seen, Policy? policy = null) => new(seen, Goal, policy ?? Policy.Default);
+}

@@ -1,0 +1,56 @@
+using Quorum.Clients.Aws.Scaling;
+using Quorum.Features.Spot;
+using Quorum.Pipeline;
+using Quorum.Rollout;
+using Quorum.Stories.Stacks;
+using Quorum.Testing.Machine;
+
+namespace Quorum.Stories.Guards;
+
+public sealed class InterruptedReplacementTests : Story
+{
+    [Fact]
+    public async Task SpotInstance_OfAnInterruptedRoll_IsTerminatedOnlyOnceItsSlotIsStoppedAndItsGroupSwitched()
+    {
+        await SpotTests.MoveToSpotAsync(Lab);
+        using var context = new StageContext(Lab.Settings, Lab.Clock);
+        var cluster = await context.ReadClusterAsync(Lab.Cancellation);
+        var (site, slots) = (cluster.Site, await cluster.Spot.FindAsync(Lab.Cancellation));
+        var instances = slots.ConvertAll(slot => slot.SpotInstances.Single());
+        await Lab.StopAsync("es-a1");
+
+        // A group whose slot is not in the goal is left alone.
+        Assert.Single(await new SpotSlots(context.Aws, new(Lab.ClusterName, site.Present.Slots.Take(1))).FindAsync(Lab.Cancellation));
+
+        // The slot es-a1 is stopped and not switched, while es-b1 is switched and runs.
+        await SwitchAsync(1);
+        Assert.Equal(0, await TerminationsAsync(RollEnd.Running));
+
+        // Its task is still stopping.
+        await site.Ecs.StopAsync(1, Lab.Cancellation);
+        Assert.Equal(0, await TerminationsAsync(RollEnd.Running));
+
+        await SwitchAsync(0);
+        Assert.Equal(0, await TerminationsAsync(RollEnd.Completed));
+        Assert.NotEqual(0, await TerminationsAsync(RollEnd.Running));
+
+        var ready = (await site.Ecs.ReadAsync(site.Present, Lab.Cancellation)).Slots[0].ReadyInstance;
+        Assert.NotNull(ready);
+        Assert.NotEqual(instances[0], ready);
+
+        async Task SwitchAsync(int slot)
+        {
+            using var http = context.Aws.Signed("autoscaling");
+            await new SlotGroups(http).SwitchToOnDemandAsync(slots[slot].Group, Lab.Cancellation);
+        }
+
+        async Task<int> TerminationsAsync(RollEnd end)
+        {
+            var record = new RollRecord { RollId = "roll-1", Fingerprint = "goal", End = end, Replaced = [.. instances] };
+            await site.Store.WriteRecordAsync(site.Present, record, Lab.Cancellation);
+            var runner = new Runner();
+            await runner.RunAsync(() => cluster.InterruptedReplacement.FinishAsync(Lab.Cancellation));
+            return runner.Writes.Count(write => write.Name == "TerminateInstances");
+        }
+    }
+}
