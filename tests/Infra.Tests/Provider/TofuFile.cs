@@ -75,6 +75,10 @@ internal sealed class TofuFile(ProgramRun program, JsonNode schema)
             .Concat(LostByMoto.GetValueOrDefault(TypeOf(resource), []))
             .Select(input => NameIn(block, input));
         body["lifecycle"] = JsonSerializer.SerializeToNode(new { ignore_changes = ignored });
+
+        // Pulumi deletes a target group after the groups have detached it. OpenTofu keeps that order only with this setting.
+        if (TypeOf(resource) == "aws_lb_target_group") body["lifecycle"]!["create_before_destroy"] = true;
+
         body["depends_on"] = JsonSerializer.SerializeToNode(needed.Select(Address));
         return body;
     }
