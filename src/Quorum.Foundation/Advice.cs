@@ -12,6 +12,7 @@ internal sealed record Advice(string Target, string? Argument = null)
     public static readonly Advice Again = new("(again)");
 
     public static readonly Advice Deploy = new(nameof(Deploy));
+    public static readonly Advice DeployNewOption = Deploy with { NeedsTheStack = true };
     public static readonly Advice Plan = new(nameof(Plan));
     public static readonly Advice Status = new(nameof(Status));
     public static readonly Advice Logs = new(nameof(Logs));
@@ -34,6 +35,9 @@ internal sealed record Advice(string Target, string? Argument = null)
 
     /// <summary>The command is meant to deploy what this checkout has, also where the cluster has another commit.</summary>
     public bool OfThisCheckout { get; init; }
+
+    /// <summary>The command follows an edit that only ProvisionInfra applies, so it must not skip that stage.</summary>
+    public bool NeedsTheStack { get; private init; }
 
     /// <summary>The command brings the files of its checkout to the cluster.</summary>
     public bool Deploys => Target.Split(' ').Any(

@@ -22,12 +22,16 @@ internal sealed record DeployedCheckout(string? Nodes, string? Stack)
     /// <param name="command">The advice as a command line.</param>
     public string Write(Advice advice, string command)
     {
+        if (KeepsTheStack && advice.NeedsTheStack) return AfterADryRun(command);
+
         var isOfTheStack = advice.Target == Advice.ProvisionInfra.Target;
         var commit = isOfTheStack ? Stack : Nodes;
         var skipsTheStack = KeepsTheStack && !isOfTheStack && (commit is not null || !HasTheStackHere);
         if (skipsTheStack) command += $" --skip {Advice.ProvisionInfra.Target}";
-        if (commit is null) return $"{LookFirst} {command} --dry-run, {command}";
+        if (commit is null) return AfterADryRun(command);
 
         return commit == Here ? command : $"git switch --detach {commit[..ShortId]} && {command}";
     }
+
+    private static string AfterADryRun(string command) => $"{LookFirst} {command} --dry-run, {command}";
 }

@@ -66,6 +66,19 @@ public sealed class AdvisedCommitTests : Story
         Assert.Contains("Deploy --skip ProvisionInfra", await AdviceToDeployAsync());
     }
 
+    [Fact]
+    public async Task Advice_ToExchangeAZoneWhileTheStackIsAhead_DoesNotSkipTheStack()
+    {
+        await Crew.PushAsync(() => Lab.PutOption("fallbackInstanceTypes", "m6a.large"));
+        await Lab.MustAsync("ProvisionInfra");
+        new StruckSlot(Lab, "es-c1").Do(Outage.Named("zone-gone").Begin);
+        await Lab.UntilAsync(status => status.Problem?.Name == "no-instance");
+
+        var advice = Assert.Single((await Lab.RunAsync("Status")).Output.Split('\n'), line => line.Contains("put zoneLetters="));
+
+        Assert.DoesNotMatch("--skip|git switch", advice);
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]

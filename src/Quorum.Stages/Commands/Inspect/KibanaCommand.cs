@@ -47,7 +47,7 @@ internal sealed record KibanaCommand(string? ConnectPort, string? ConnectAs) : C
 
     private static StageException HasNoKibana(QuorumSettings settings)
     {
-        Remedy addIt = $"add \"Kibana\": true to {ParameterFile.NameOf(settings.Profile)}, then {Advice.Deploy}";
+        Remedy addIt = $"add \"Kibana\": true to {ParameterFile.NameOf(settings.Profile)}, then {Advice.DeployNewOption}";
         return new($"{settings.ClusterName} has no Kibana.", settings.Kibana ? Advice.Deploy : addIt);
     }
 

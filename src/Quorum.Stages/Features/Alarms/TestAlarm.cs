@@ -51,7 +51,7 @@ internal sealed class TestAlarm(AwsClients aws, string name, IClock clock, Cance
         return Items(answer, "MetricAlarms").Find(alarm => $"{alarm["AlarmName"]}" == name)
             ?? throw new StageException(
                 $"There is no alarm {name}. It is deployed once the alarms have somebody to notify.",
-                $"set alarmEmails or alarmTopicArn in InfraOptions, then {Advice.Deploy}");
+                $"set alarmEmails or alarmTopicArn in InfraOptions, then {Advice.DeployNewOption}");
     }
 
     private Task<JsonNode> SetAsync(string state, string reason) =>

@@ -94,7 +94,7 @@ internal static class SlotLinks
         var spare = "abcd".Select(letter => $"{letter}").Except(infra.ZoneLetters).First();
         var letters = infra.ZoneLetters.Select(letter => infra.Region + letter == slot.Zone ? spare : letter);
         return $"if the zone is gone for good, and the region has a zone {spare}: "
-            + $"put zoneLetters={string.Join(',', letters)} into InfraOptions in {seen.ParameterFile}, then {Advice.Deploy}";
+            + $"put zoneLetters={string.Join(',', letters)} into InfraOptions in {seen.ParameterFile}, then {Advice.DeployNewOption}";
     }
 
     private static DiagnosedProblem ImpairedInstance(List<SlotSymptoms> slots) => new(
