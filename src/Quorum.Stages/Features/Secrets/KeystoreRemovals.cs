@@ -59,7 +59,7 @@ internal sealed class KeystoreRemovals(SecretStore store, SecretNames names)
         return [.. text.Split(' ').Where(entry => entry.Split('/') is [.., "keystore", var setting] && !SecureSettings.IsQuorums(setting))];
     }
 
-    private Task WriteAsync(List<string> entries, CancellationToken cancellation) => entries.Count == 0
-        ? store.DeleteAsync(Record, cancellation)
-        : store.WriteAsync(Record, string.Join(' ', entries), overwrite: true, cancellation);
+    /// <summary>An empty record is not deleted, because SSM asks for 30 seconds before a deleted name is used again.</summary>
+    private async Task WriteAsync(List<string> entries, CancellationToken cancellation) =>
+        await store.WriteAsync(Record, string.Join(' ', entries.DefaultIfEmpty("none")), overwrite: true, cancellation);
 }
