@@ -22,15 +22,7 @@ public sealed class SpotTests : CompanyStory
     /// <summary>Sends the groups what 1.3.0 sent, and waits until Auto Scaling has replaced the instances.</summary>
     internal static async Task MoveToSpotAsync(Lab lab)
     {
-        lab.PutOption(Fallbacks, "m6a.large");
-        await lab.MustAsync("ProvisionInfra");
-        var groups = lab.World.Get<ResourceStore>().Graph.OfType(ResourceTypes.Group).Where(group => group.Slot.Length > 0);
-        foreach (var group in groups.ToList())
-        {
-            group.Inputs["mixedInstancesPolicy"]!["instancesDistribution"]!.AsObject().Remove(GraphResource.ShareInput);
-            lab.World.Do(() => lab.World.Get<Provider>().Put(group));
-        }
-
+        await SwitchGroupsToSpotAsync(lab);
         await lab.Clock.Delay(TimeSpan.FromMinutes(5), lab.Cancellation);
         await lab.UntilAsync(Lab.IsWhole);
         Assert.All(await lab.InstancesAsync("running"), instance => Assert.Equal("spot", instance.InstanceLifecycle?.Value));
@@ -137,17 +129,45 @@ public sealed class SpotTests : CompanyStory
     }
 
     [Fact]
+    public async Task Deploy_WhileAutoScalingStillMovesTheSlotsToSpot_LeavesNoSpotInstanceOrGroup()
+    {
+        // The group of es-c1 finds no capacity and keeps its On-Demand instance. The others already launch a Spot instance.
+        Inventory.ClosedZones.Add(Inventory.InstanceOf("es-c1")!.Zone);
+        await SwitchGroupsToSpotAsync(Lab);
+        Inventory.ClosedZones.Clear();
+        Assert.Contains("Spot instances of es-a1, es-b1, es-c1", await InTheWorkflowAsync("Status"));
+
+        await InTheWorkflowAsync("Deploy");
+
+        Assert.DoesNotContain(Inventory.Instances, instance => instance is { IsSpot: true, State: not InventoryInstance.Terminated });
+        Assert.DoesNotContain(Inventory.Groups.Values, group => group.LaunchesSpot);
+    }
+
+    [Fact]
     public async Task Slot_WithoutAnInstance_IsCorrectedByProvisionInfra()
     {
         await MoveToSpotAsync(Lab);
         var slot = new StruckSlot(Lab, "es-c1");
         slot.Do(Outage.Named("zone-gone").Begin);
+        Assert.Contains("Spot instances of es-a1, es-b1 at", await InTheWorkflowAsync("Status"));
 
         await InTheWorkflowAsync("ProvisionInfra");
         slot.Do(struck => struck.Inventory.ClosedZones.Clear());
 
         await Lab.UntilAsync(Lab.IsWhole);
         Assert.Equal(["es-a1", "es-b1"], OnSpot);
+    }
+
+    private static async Task SwitchGroupsToSpotAsync(Lab lab)
+    {
+        lab.PutOption(Fallbacks, "m6a.large");
+        await lab.MustAsync("ProvisionInfra");
+        var groups = lab.World.Get<ResourceStore>().Graph.OfType(ResourceTypes.Group).Where(group => group.Slot.Length > 0);
+        foreach (var group in groups.ToList())
+        {
+            group.Inputs["mixedInstancesPolicy"]!["instancesDistribution"]!.AsObject().Remove(GraphResource.ShareInput);
+            lab.World.Do(() => lab.World.Get<Provider>().Put(group));
+        }
     }
 
     private async Task KillADeploymentAfterAsync(string call)
