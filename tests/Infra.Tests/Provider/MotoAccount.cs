@@ -1,6 +1,8 @@
 using System.Diagnostics;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Amazon.Runtime;
+using Quorum.Clients.Aws;
 using Quorum.Clients.Local;
 using Quorum.Infra;
 
@@ -110,6 +112,14 @@ internal sealed class MotoAccount : IDisposable
             print(json.dumps(answer, default=str))
             """;
         return JsonNode.Parse(await RunAsync("python/bin/python", "-c", script, service, operation, JsonSerializer.Serialize(request)))!;
+    }
+
+    /// <summary>Returns a client for the calls that Quorum makes without an SDK.</summary>
+    public HttpClient Signed(string service)
+    {
+        var wire = new SocketsHttpHandler { UseProxy = false };
+        var signing = new SigningHandler(new BasicAWSCredentials("moto", "moto"), _owner.Region, service) { InnerHandler = wire };
+        return new(signing) { BaseAddress = new(Url) };
     }
 
     public void Dispose()

@@ -1,3 +1,5 @@
+using Quorum.Clients.Aws;
+using Quorum.Clients.Aws.Scaling;
 using Quorum.Features.Stacks.Engines;
 using Quorum.Infra;
 
@@ -28,6 +30,8 @@ public sealed class OptionProviderTests
         await ChangeAsync(account, Bare);
         var neverBalanced = await ChangeAsync(account, balanced);
         var neverTuned = await ChangeAsync(account, Tuned(balanced));
+        using var autoScaling = account.Signed(ScalingActivities.Service);
+        var groups = await new SlotGroups(autoScaling).ReadAsync(Bare.ClusterName, TestContext.Current.CancellationToken);
         await ChangeAsync(account, balanced);
         var noLongerTuned = await ChangeAsync(account, Bare);
         var unsettled = await account.PlanAsync(Bare);
@@ -40,6 +44,11 @@ public sealed class OptionProviderTests
             .. _unlisted.Select(field => $"not in provider-fields.txt: {field}"),
         ];
         Assert.True(problems is [], string.Join('\n', problems));
+
+        // The data slots have left the balancer, which stayed.
+        var targets = groups.Where(group => group.TargetGroups.Count > 0).Select(group => group.Slot);
+        Assert.Equal(["es-front-a1", "es-front-b1", "es-front-c1"], targets.Order());
+        Assert.DoesNotContain(groups, group => group.LaunchesSpot);
     }
 
     [Fact]
@@ -81,6 +90,7 @@ public sealed class OptionProviderTests
         FallbackInstanceTypes = ["t3a.large", "m6a.large"],
         SlotsPerZone = 2,
         DedicatedMasters = true,
+        NodeGroups = """{"master":{},"data":{"LoadBalancer":false},"front":{"Roles":"ingest","PerZone":1}}""",
         MasterInstanceType = "m5.large",
         VolumeIops = 4000,
         VolumeThroughput = 250,

@@ -1,6 +1,5 @@
 using Amazon.EC2;
 using Amazon.Runtime;
-using Quorum.Clients.Aws;
 using Quorum.Features.Provisioning;
 using Quorum.Features.Stacks.Balancer;
 using Quorum.Infra;
@@ -66,17 +65,11 @@ public sealed class ZoneProviderTests
     {
         var keys = new BasicAWSCredentials("moto", "moto");
         using var ec2 = new AmazonEC2Client(keys, new AmazonEC2Config { ServiceURL = account.Url });
-        var client = new BalancerClient(Signed, ec2, TestContext.Current.CancellationToken);
+        var client = new BalancerClient(account.Signed, ec2, TestContext.Current.CancellationToken);
 
         var found = await client.FindAsync($"{account.Applied("balancer")["name"]}");
         Assert.Equal("us-east-1c", found!.Zones[subnet]);
         await client.SetSubnetsAsync(found.Arn, found.Zones.Keys.Except([subnet]));
-
-        HttpClient Signed(string service)
-        {
-            var signing = new SigningHandler(keys, "us-east-1", service) { InnerHandler = new SocketsHttpHandler { UseProxy = false } };
-            return new(signing) { BaseAddress = new(account.Url) };
-        }
     }
 
     /// <summary>Returns the account as it was before the exchange, with each reference to the former zone turned to the new one.</summary>

@@ -26,6 +26,20 @@ public sealed class TargetGroupTests : CompanyStory
     }
 
     [Fact]
+    public async Task Slots_ThatLeaveTheBalancer_AreDetachedOnceTheirSuccessorsRun()
+    {
+        await ProvisionAsync(loadBalancer: "true");
+        Lab.Set("NodeGroups", """{"data":{"LoadBalancer":false},"front":{"Roles":"ingest"}}""");
+
+        await Lab.MustAsync("ProvisionInfra");
+        Assert.Single(AttachedTo("es-a1"));
+
+        await Lab.MustAsync("Deploy");
+        Assert.Empty(AttachedTo("es-a1"));
+        Assert.Single(AttachedTo("es-front-a1"));
+    }
+
+    [Fact]
     public async Task TargetGroup_ThatAnOlderReleaseDeletedAndLeftAttached_IsDetachedAndTheSlotReturns()
     {
         await ProvisionAsync(loadBalancer: "false");
