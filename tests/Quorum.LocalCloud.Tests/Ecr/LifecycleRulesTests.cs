@@ -63,7 +63,10 @@ public sealed class LifecycleRulesTests
     {
         var repository = new Quorum.LocalCloud.Oci.Repository
         {
-            Name = "r1", Region = "eu-west-1", CreatedAt = Now, Mutability = new("MUTABLE", []),
+            Name = "r1",
+            Region = "eu-west-1",
+            CreatedAt = Now,
+            Mutability = new("MUTABLE", []),
         };
         for (var i = 0; i < images; i++)
         {

@@ -15,7 +15,10 @@ internal sealed class PulumiCli(string workDir, IDictionary<string, string?> env
     {
         var start = new ProcessStartInfo("pulumi", args)
         {
-            WorkingDirectory = workDir, RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true,
+            WorkingDirectory = workDir,
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
         };
         foreach (var (name, value) in environment) start.Environment[name] = value;
         using var process = Process.Start(start)!;

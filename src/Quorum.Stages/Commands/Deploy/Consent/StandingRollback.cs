@@ -4,7 +4,6 @@ using Quorum.Features.Roll.Back;
 using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Roll;
-using Quorum.Rollout;
 
 namespace Quorum.Commands.Deploy.Consent;
 
