@@ -53,6 +53,15 @@ public sealed class LostRegionTests : Story
     }
 
     [Fact]
+    public void Runbook_ForTheStacksGlobalResources_SaysWhatTheyNeed()
+    {
+        var page = File.ReadAllText(Path.Combine(ProcessRun.Repository, "docs", "runbooks", $"{Runbook}.md"));
+
+        Assert.Matches("IAM and Route 53 .*us-east-1", page);
+        Assert.Matches("share .*dashboard", page);
+    }
+
+    [Fact]
     public async Task Cluster_FormedAnewInTheSamePlace_GetsAnotherFolder()
     {
         var parent = Path.Combine(Lab.Settings.LocalBackupFolder, Bucket, Lab.ClusterName);
