@@ -28,13 +28,17 @@ public static class SnapshotChecksums
         foreach (var (index, _) in counts.OrderByDescending(each => each.Value))
         {
             bytes += Encoding.UTF8.GetByteCount(index) + BytesPerIndex;
-            if (bytes <= MostBytes) noted[index] = await ReadAsync(index);
+            if (bytes <= MostBytes && await ReadAsync(index) is { } checksum) noted[index] = checksum;
         }
 
         var taken = await snapshots.TakeAsync("manual", null, progress, cancellation, noted);
+        var deleted = new List<string>();
         foreach (var (index, before) in noted)
         {
-            if (await ReadAsync(index) == before) continue;
+            // The snapshot may now be the last copy of a deleted index, so it is kept.
+            var after = await ReadAsync(index);
+            if (after is null) deleted.Add(index);
+            if (after is null || after == before) continue;
 
             await reader.DeleteSnapshotAsync(taken.Repository, taken.Snapshot, cancellation);
             throw new StageException(
@@ -43,12 +47,20 @@ public static class SnapshotChecksums
                 $"stop the writers and run again, or take one without checksums: {Advice.Snapshot}");
         }
 
-        return (taken, $"{noted.Count} of {counts.Count} indices");
+        var unconfirmed = deleted is [] ? "" : $"; deleted during the snapshot, and not checked again: {Words.List(deleted)}";
+        return (taken, $"{noted.Count} of {counts.Count} indices{unconfirmed}");
 
-        async Task<string> ReadAsync(string index)
+        async Task<string?> ReadAsync(string index)
         {
             progress.Report(new(index, "reading"));
-            return Text(await IndexDigest.ReadUpToAsync(reader, index, IndexDigest.MostDocuments, cancellation));
+            try
+            {
+                return Text(await IndexDigest.ReadUpToAsync(reader, index, IndexDigest.MostDocuments, cancellation));
+            }
+            catch (ElasticsearchException gone) when (gone.Type == "index_not_found_exception")
+            {
+                return null;
+            }
         }
     }
 
