@@ -174,7 +174,7 @@ internal sealed class KibanaService(IAmazonECS ecs, string cluster, IClock clock
             if (now.HasGivenUp) break;
         }
 
-        // A Kibana that cannot start must not hold up the deployment that cures it. It is started again after the roll.
+        // A Kibana that cannot start must not hold up the deployment that fixes it. It is started again after the roll.
         await StopAsync(cancellation);
     }
 
