@@ -42,8 +42,10 @@ public sealed class DeployRoleTests(DeployRoleTests.Run run) : IClassFixture<Dep
     public void Requests_OfAWholeRun_AreOfEveryKindThatThePipelineMakes() => Assert.Equal(
         // SessionTunnelTests, ImageRetentionTests, AwsProfileTests, ObedienceTests, AccountFitTests and WayOutTests check these.
         // The embedded AWS has neither S3 nor KMS. The tests of the stack and of backups make their calls, and DescribeSnapshots.
+        // FormerZoneTests reads the connections of VPC endpoints as the deploy role.
         "AddTagsToResource BatchDeleteImage CreateTags DeleteObjects DeleteTags DescribeAccountAttributes DescribeAddresses "
-            + "DescribeDhcpOptions DescribeSnapshots DescribeVolumeStatus DescribeVpcs GetBucketVersioning GetConsoleOutput "
+            + "DescribeDhcpOptions DescribeSnapshots DescribeVolumeStatus DescribeVpcEndpointConnections "
+            + "DescribeVpcs GetBucketVersioning GetConsoleOutput "
             + "GetEbsDefaultKmsKeyId ListGrants ListKeys ListObjectsV2 ListVersions PutPublicAccessBlock StartSession TagResource "
             + "TerminateSession",
         string.Join(' ', SentRequests.Possible().Except(run.Requests.Select(sent => sent.Operation)).Order(StringComparer.Ordinal)));

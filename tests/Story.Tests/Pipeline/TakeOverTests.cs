@@ -155,10 +155,12 @@ public sealed class TakeOverTests : Story
     {
         var changes = GraphDiff.Between(released, now).Changes.Where(change => !change.Name.StartsWith("alarm-"))
             .Select(change => Regex.Replace($"{change.Change} {change.Name} {change.Detail}".Trim(), "es-[abc][12]", "SLOT"));
-        // Besides alarms: no volume, no Auto Scaling group, no network. A template's change waits for the slot's next instance.
+        // Besides alarms: no volume and no network. A template's change waits for the slot's next instance.
+        // An Auto Scaling group only gets an empty list of target groups, which the release left out.
         Assert.Equal(
             [
-                "create dns-authority", "create parameter-initial-masters", "create tunnel-document", "update SLOT-template userData",
+                "create dns-authority", "create parameter-initial-masters", "create tunnel-document",
+                "update SLOT-group targetGroupArns", "update SLOT-template userData",
                 "update bastion-template userData", "update dashboard dashboardBody", "update policy-boundary policy",
                 "update policy-execution policy", "update smoke-document content",
             ],
