@@ -1,3 +1,4 @@
+using Quorum.Cluster;
 using Quorum.Commands;
 using Quorum.Commands.Deploy;
 using Quorum.Commands.Inspect;
@@ -30,7 +31,7 @@ internal static class CommandCalls
 
         await using var runner = new CommandRunner(settings, clock, stages, display);
         foreach (var stage in stages) await runner.RunAsync(stage, cancellation);
-        return runner.Results.Rolled!;
+        return runner.Results.Of<RolledCluster>()!;
     }
 
     public static Command[] StagesOfDeploy(QuorumSettings settings) =>
@@ -62,7 +63,7 @@ internal static class CommandCalls
         ProvisionedCluster cluster,
         IProgress<StageProgress>? progress = null,
         CancellationToken cancellation = default) =>
-        Run(context, cluster, progress).RunAsync(command, results => results.Rolled, cancellation);
+        Run(context, cluster, progress).RunAsync(command, results => results.Of<RolledCluster>(), cancellation);
 
     public static async Task<StageRun<QuorumSettings>> RunOnAsync(
         this LocalUpCommand command, QuorumSettings settings, IClock? clock = null)
@@ -109,7 +110,7 @@ internal static class CommandCalls
     {
         var run = Run(context, cluster, progress);
         run.Results.Pushed = image;
-        return run.RunAsync(command, results => results.Rolled, cancellation);
+        return run.RunAsync(command, results => results.Of<RolledCluster>(), cancellation);
     }
 
     /// <param name="image">The image that must run, or null when any may.</param>
@@ -118,15 +119,15 @@ internal static class CommandCalls
         var command = new SmokeTestClusterCommand(context.Settings.Root, Since: null, context.Settings.WriteProbe);
         var run = Run(context, cluster);
         run.Results.Pushed = image;
-        return run.RunAsync(command, results => results.Smoke, default);
+        return run.RunAsync(command, results => results.Of<SmokeResult>(), default);
     }
 
     public static Task<StageRun<VerifyResult>> RunOnAsync(this VerifyCommand command, StageContext context, ProvisionedCluster cluster) =>
-        Run(context, cluster).RunAsync(command, results => results.Verified, default);
+        Run(context, cluster).RunAsync(command, results => results.Of<VerifyResult>(), default);
 
     public static Task<StageRun<DrillResult>> RunOnAsync(
         this DrillCommand command, StageContext context, ProvisionedCluster cluster, CancellationToken cancellation = default) =>
-        Run(context, cluster).RunAsync(command, results => results.Drill, cancellation);
+        Run(context, cluster).RunAsync(command, results => results.Of<DrillResult>(), cancellation);
 
     /// <summary>Returns what <c>Curl PATH</c> prints.</summary>
     public static async Task<string> CurlAsync(ProvisionedCluster cluster, string path)

@@ -3,6 +3,7 @@ using Amazon.Runtime;
 using Quorum.Build;
 using Quorum.Build.Engine;
 using Quorum.Build.Targets;
+using Quorum.Cluster;
 using Quorum.Commands;
 using Quorum.Foundation;
 using Quorum.Input.Settings;

@@ -1,5 +1,6 @@
 using Nuke.Common;
 using Quorum.Build;
+using Quorum.Cluster;
 using Quorum.Foundation;
 using Quorum.Rehearsal.Running;
 using Quorum.Rehearsal.Scenarios;

@@ -1,4 +1,5 @@
 using Quorum.Build.Engine;
+using Quorum.Cluster;
 using Quorum.Commands;
 using Quorum.Foundation;
 using Quorum.Testing;

@@ -1,4 +1,5 @@
 using Quorum.Clients.Git;
+using Quorum.Cluster;
 using Quorum.Commands;
 using Quorum.Commands.Reporting;
 using Quorum.Foundation;
@@ -20,7 +21,7 @@ internal sealed class RunReports(QuorumSettings settings, RunResults results, Ru
     /// <summary>Prints the tree of Verify's checks and keeps it as JSON, if Verify has a result.</summary>
     public void ShowVerify()
     {
-        if (results.Verified is not { } result) return;
+        if (results.Of<VerifyResult>() is not { } result) return;
 
         VerifyView.Write(console, $"{settings.ClusterName} ({settings.Profile})", result);
         _artifacts.WriteJson("verify-checks.json", result, VerifyJson.Default.VerifyResult);
@@ -30,7 +31,7 @@ internal sealed class RunReports(QuorumSettings settings, RunResults results, Ru
     public void Write(IReadOnlyList<StageOutcome> outcomes, string failure)
     {
         var report = new RunReporter(settings, results, subject).Report(outcomes, failure, DateTimeOffset.UtcNow);
-        if (results.Smoke is not null) _artifacts.WriteJson("smoke.json", results.Smoke, SmokeJson.Default.SmokeResult);
+        if (results.Of<SmokeResult>() is { } smoke) _artifacts.WriteJson("smoke.json", smoke, SmokeJson.Default.SmokeResult);
         _artifacts.WriteText(HtmlReport.FileName, HtmlReport.Render(report));
 
         var github = new GitHubActions(Environment.GetEnvironmentVariable, Console.Out, Redaction.Shared);

@@ -158,10 +158,10 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
     {
         var seen = await Service.ReadAsync(cancellation);
         if (seen.Trouble is null && await Address.TroubleAsync(seen, cancellation) is { } trouble)
-            return SmokeStage.Result(KibanaComponent.Name, $"{Address.Cure}", [Smoke.Finding.Fail(trouble)]);
+            return CheckResult.Of(KibanaComponent.Name, $"{Address.Cure}", [Smoke.Finding.Fail(trouble)]);
 
         var finding = Judge(seen, version);
-        return SmokeStage.Result(
+        return CheckResult.Of(
             KibanaComponent.Name, $"{KibanaService.Logs} tells why; {Advice.Deploy} starts it again", [finding]);
     }
 
@@ -189,14 +189,15 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
         if (runs.MemoryGiB != context.Settings.Infra.KibanaMemory)
             return $"start a task with {context.Settings.Infra.KibanaMemory} GiB, then stop the one with {runs.MemoryGiB} GiB";
 
-        if (await cluster!.Kibana!.HaveSecretsChangedAsync(runs, cancellation))
+        var running = cluster!.Kibana!;
+        if (await running.HaveSecretsChangedAsync(runs, cancellation))
             return "after the roll, start a task with the changed secrets, then stop the former one";
 
-        var place = cluster.Kibana.Place;
+        var place = running.Place;
         var keepsAddress = place.HasAddressOf(context.Settings.Infra) && runs.IsAt(place) && place.TargetGroups.All(seen.HasJoined);
         if (!keepsAddress) return "start a task for the changed address, then stop the former one";
 
-        var getsNewZone = context.Settings.Infra.Zones.Except(cluster.Infra.Zones).Any();
+        var getsNewZone = context.Settings.Infra.Zones.Except(cluster!.Infra.Zones).Any();
         if (getsNewZone || !seen.HasSubnetsOf(place)) return "after the roll, start a task in the new subnets, then stop the former one";
 
         return seen.Trouble is { } trouble ? $"start it again after the roll: {trouble}" : null;

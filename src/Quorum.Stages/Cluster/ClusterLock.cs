@@ -59,6 +59,12 @@ internal sealed class ClusterLock(StageContext context) : IAsyncDisposable
         return this;
     }
 
+    public async Task<T> DuringAsync<T>(Func<Task<T>> change, CancellationToken cancellation)
+    {
+        await using var hold = await HoldAsync(cancellation);
+        return await change();
+    }
+
     /// <summary>Checks the lock for a stop past ECS and EC2, whose clients check it themselves.</summary>
     /// <exception cref="TransientPortException">The lock may be another run's.</exception>
     public async Task RequireTermAsync()

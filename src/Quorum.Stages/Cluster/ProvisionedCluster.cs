@@ -1,22 +1,18 @@
 using System.Collections.Concurrent;
 using Quorum.Cluster;
 using Quorum.Elasticsearch;
-using Quorum.Features.Renewal;
 using Quorum.Features.Roll;
 using Quorum.Features.Spot;
-using Quorum.Foundation;
 using Quorum.Logs;
 using Quorum.Provisioning;
 using Quorum.Roll;
 using Quorum.Rollout;
 using Quorum.Secrets;
-using Quorum.Smoke;
-using Quorum.Snapshots;
 
 namespace Quorum.Pipeline;
 
 /// <summary>A cluster whose infrastructure exists. It puts together the classes that each do one job for it.</summary>
-public sealed class ProvisionedCluster(StageContext context, InfraOutputs infra)
+public sealed partial class ProvisionedCluster(StageContext context, InfraOutputs infra)
 {
     private readonly ConcurrentDictionary<(ClusterLogin?, string), ElasticsearchClient> _clients = [];
     private bool _hasFormed;
@@ -41,13 +37,6 @@ public sealed class ProvisionedCluster(StageContext context, InfraOutputs infra)
 
     internal ClusterConnections Connections => LazyInitializer.EnsureInitialized(ref field, () => new(context, Infra, Secrets));
 
-    internal ClusterStatusReader Status => new(context, this);
-
-    internal CertificateReader Certificates => new(Site, context.EcsCluster, Secrets.Store, Secrets.Names, context.Clock);
-
-    /// <summary>Null when the cluster has none.</summary>
-    internal ClusterKibana? Kibana => Infra.Kibana is null ? null : new(context, this);
-
     /// <summary>Returns the base addresses of the slots that have an instance.</summary>
     public ValueTask<IReadOnlyList<Uri>> NodesAsync(CancellationToken cancellation) => Site.NodesAsync(cancellation);
 
@@ -66,13 +55,6 @@ public sealed class ProvisionedCluster(StageContext context, InfraOutputs infra)
 
     /// <summary>Makes the next client read the CA, user and password again.</summary>
     public void ForgetLogins() => Connections.Forget();
-
-    internal CertificateRenewal Renewal(IProgress<StageProgress> progress) =>
-        new(Certificates, Secrets.Material, Secrets.Store, Secrets.Names, context.Clock)
-        {
-            Progress = progress,
-            CasChanged = ForgetLogins,
-        };
 
     public ElasticsearchClient Connect(ClusterLogin? login, IReadOnlyList<Uri> nodes)
     {
@@ -109,21 +91,6 @@ public sealed class ProvisionedCluster(StageContext context, InfraOutputs infra)
         return Connections.Client(login, [endpoint], ClusterConnections.Route.Balancer);
     }
 
-    /// <summary>Returns the cluster's snapshots, as this user may see them.</summary>
-    internal async Task<ClusterSnapshots> SnapshotsAsync(ClusterUse use, CancellationToken cancellation) =>
-        new(await ClientAsync(use, cancellation), RepositoryGoal.For(context.Settings, Infra), context.Clock);
-
-    /// <summary>Returns the snapshots of the cluster's own repository, and then those of the second one if it has one.</summary>
-    internal async Task<List<ClusterSnapshots>> RepositoriesAsync(ClusterUse use, CancellationToken cancellation)
-    {
-        var own = await SnapshotsAsync(use, cancellation);
-        if (Infra.SnapshotPlan.Bucket is null) return [own];
-
-        var uuid = await Site.Store.ReadBootstrappedAsync(cancellation)
-            ?? throw new StageException($"{Infra.ClusterName} has not formed yet, so it has no snapshots.", Advice.Deploy);
-        return [own, new(await ClientAsync(use, cancellation), RepositoryGoal.ForBackup(context.Settings, Infra, uuid)!, context.Clock)];
-    }
-
     /// <summary>Reads the cluster as a roll sees it. It changes nothing.</summary>
     public Task<Observation> ObserveAsync(CancellationToken cancellation) =>
         ObserveAsync(PresentGoal, ClusterUse.Deploy, cancellation);
@@ -134,15 +101,6 @@ public sealed class ProvisionedCluster(StageContext context, InfraOutputs infra)
     /// <summary>Plans a roll to this goal. It changes nothing.</summary>
     internal async Task<RollPlan> PlanAsync(Goal goal, ClusterUse use, CancellationToken cancellation) =>
         Planner.PlanRoll(await ObserveAsync(goal, use, cancellation), goal, RollPolicies.For(context.Settings));
-
-    /// <summary>Reads the present state of every zone and slot. It changes nothing.</summary>
-    public Task<ClusterStatus> StatusAsync(CancellationToken cancellation) => Status.ReadAsync(cancellation);
-
-    /// <summary>
-    /// Reads the status for a report's picture. Returns null when the cluster has not formed yet or cannot be read.
-    /// </summary>
-    public Task<ClusterStatus?> StatusOrNullAsync(CancellationToken cancellation) =>
-        Status.ReadOrNullAsync(cancellation);
 
     /// <summary>Tells within seconds what is wrong with a cluster that does not answer.</summary>
     /// <returns>Null when it answers, and when it has not formed yet.</returns>

@@ -76,7 +76,7 @@ internal sealed class ShapeChange(StageContext context, ProvisionedCluster clust
     public string? Unfinished(IEnumerable<(string Name, SlotRoles? Roles)> changing)
     {
         var declared = context.Settings.Infra.Slots.ToDictionary(slot => slot.Name, slot => Roles.Parse(slot.Roles));
-        var leaving = LeavingSlots.Names(cluster.Infra).ToLookup(declared.ContainsKey);
+        var leaving = cluster.Infra.Slots.Where(slot => slot.Leaving).Select(slot => slot.Name).ToLookup(declared.ContainsKey);
         var changingRoles = changing.ToLookup(
             slot => declared.TryGetValue(slot.Name, out var roles) && !RoleChanges.Differ(slot.Roles, roles),
             slot => slot.Name);

@@ -1,4 +1,5 @@
 using Quorum.Clients.Aws;
+using Quorum.Cluster;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Provisioning;
@@ -88,7 +89,7 @@ public sealed class SlotGuard(StageContext context)
     {
         try
         {
-            var cluster = await context.ReadClusterAsync(cancellation);
+            var cluster = await context.FindClusterAsync(cancellation);
             var addresses = await cluster.NodesAsync(cancellation);
             if (addresses.Count == 0) throw new StageException("no slot has an instance", "");
 

@@ -69,7 +69,7 @@ internal sealed class StackUpdate(StageContext context, IProgress<StageProgress>
     /// <exception cref="StageException">A guard would stop the update.</exception>
     public async Task<StackPlan> PlanAsync(CancellationToken cancellation)
     {
-        await context.RequireAccountOnAwsAsync(progress, cancellation);
+        await context.CheckAccountOnAwsAsync(progress, cancellation);
 
         var settings = await context.StackSettingsAsync(cancellation);
         var leaving = new LeavingSlots(context);

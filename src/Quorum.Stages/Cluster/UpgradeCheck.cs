@@ -1,4 +1,5 @@
 using System.Text;
+using Quorum.Cluster;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Rollout;

@@ -1,3 +1,4 @@
+using Quorum.Cluster;
 using Quorum.Features.UnderWay;
 using Quorum.Foundation;
 using Quorum.Roll;

@@ -1,3 +1,4 @@
+using Quorum.Cluster;
 using Quorum.Cluster.Losses;
 using Quorum.Commands.Reporting;
 using Quorum.Foundation;
@@ -195,8 +196,9 @@ internal sealed class CommandRunner : IAsyncDisposable
 
     private async Task TakeLockAsync(IProgress<StageProgress> progress, CancellationToken interrupt)
     {
-        if (_ownsContext && Results.Settings is null) await Context.RequireLocalCloudAsync(interrupt);
-        _hold = await Context.BeginChangeAsync(progress, interrupt);
+        if (_ownsContext && Results.Settings is null) await Context.CheckLocalCloudAsync(interrupt);
+        await Context.CheckAccountAsync(progress, interrupt);
+        _hold = await Context.Lock.HoldAsync(interrupt);
         (await Context.Deployed.ReadAsync(interrupt)).RequireNoNewerRelease(Context.Settings);
         await new LostFlag(Context, progress).TryReadBackAsync(interrupt);
 

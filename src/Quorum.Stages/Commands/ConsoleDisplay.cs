@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Quorum.Cluster;
 using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Reporting;

@@ -229,7 +229,7 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
     {
         if (_proof is not null) return;
 
-        _before = await cluster.StatusOrNullAsync(cancellation);
+        _before = await cluster.Status.ReadOrNullAsync(cancellation);
         if (!(context.Settings.WriteProof ?? context.Settings.WriteProbe))
         {
             _whyUnproven = WhyTurnedOff();

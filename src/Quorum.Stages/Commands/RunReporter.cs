@@ -1,8 +1,16 @@
 using Quorum.Clients.Git;
+using Quorum.Cluster;
+using Quorum.Cluster.Declarations;
 using Quorum.Commands.Reporting;
+using Quorum.Drills;
+using Quorum.Features.Endings;
+using Quorum.Features.Room;
 using Quorum.Foundation;
+using Quorum.Pipeline;
+using Quorum.Provisioning;
 using Quorum.Reporting;
 using Quorum.Settings;
+using Quorum.Smoke;
 
 namespace Quorum.Commands;
 
@@ -25,8 +33,8 @@ internal sealed class RunReporter(QuorumSettings settings, RunResults results, R
     /// <param name="failure">What the first failed stage said. It is empty when none failed.</param>
     public RunReport Report(IReadOnlyList<StageOutcome> outcomes, string failure, DateTimeOffset now)
     {
-        var proof = results.Rolled?.Proof ?? results.Drill?.Proof;
-        var timeline = results.Rolled?.Report?.Timeline;
+        var proof = results.Of<RolledCluster>()?.Proof ?? results.Of<DrillResult>()?.Proof;
+        var timeline = results.Of<RolledCluster>()?.Report?.Timeline;
         if (timeline is not null && proof is not null) timeline = timeline with { Gaps = proof.Gaps };
 
         return new()
@@ -36,26 +44,31 @@ internal sealed class RunReporter(QuorumSettings settings, RunResults results, R
             At = now,
             Stages = outcomes,
             Roll = timeline,
-            Infra = results.Infra?.Changes ?? results.PlannedChanges ?? [],
-            Before = results.Rolled?.Before,
-            After = results.StatusAfterRoll,
+            Infra = results.Infra?.Changes ?? results.Of<IReadOnlyList<InfraChange>>() ?? [],
+            Before = results.Of<RolledCluster>()?.Before,
+            After = results.Of<ClusterStatus>(),
             Proof = proof,
-            Smoke = results.Smoke,
+            Smoke = results.Of<SmokeResult>(),
             Failure = failure,
             Subject = subject with
             {
                 Commit = CommitOf(settings.Root, deploys: subject.Deployment is not null),
-                DeployedCommit = results.Standing?.Commit is { } deployed ? Checkout.Short(deployed) : null,
+                DeployedCommit = results.Of<Standing>()?.Commit is { } deployed ? Checkout.Short(deployed) : null,
                 Findings = [.. Findings()],
-                Facts = [.. results.Drift?.Facts ?? [], .. results.Room?.Facts ?? [], .. results.Endings?.Facts ?? []],
+                Facts =
+            [
+                .. results.Of<DriftReport>()?.Facts ?? [],
+                .. results.Of<RoomReport>()?.Facts ?? [],
+                .. results.Of<EndingList>()?.Facts ?? [],
+            ],
             },
         };
     }
 
     private IEnumerable<string> Findings()
     {
-        if (results.Drift is { Changes.Count: > 0 and var changes }) yield return $"{Words.Count(changes, "change")} by hand";
-        if (results.Room?.Tiers.Any(tier => tier.IsUrgent) == true) yield return "too little room on the disks";
-        if (results.Endings is { Due.Count: > 0 and var due }) yield return $"{Words.Count(due, "thing")} to renew";
+        if (results.Of<DriftReport>() is { Changes.Count: > 0 and var changes }) yield return $"{Words.Count(changes, "change")} by hand";
+        if (results.Of<RoomReport>()?.Tiers.Any(tier => tier.IsUrgent) == true) yield return "too little room on the disks";
+        if (results.Of<EndingList>() is { Due.Count: > 0 and var due }) yield return $"{Words.Count(due, "thing")} to renew";
     }
 }

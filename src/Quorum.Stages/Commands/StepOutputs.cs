@@ -1,3 +1,8 @@
+using Quorum.Cluster;
+using Quorum.Cluster.Declarations;
+using Quorum.Features.Endings;
+using Quorum.Features.Room;
+using Quorum.Pipeline;
 using Quorum.Reporting;
 
 namespace Quorum.Commands;
@@ -7,16 +12,16 @@ internal sealed class StepOutputs(GitHubActions github, RunResults results)
 {
     public void Write(RunReport report)
     {
-        if (results.Rolled?.Report is { Slots.Count: > 0 } roll)
+        if (results.Of<RolledCluster>()?.Report is { Slots.Count: > 0 } roll)
         {
             var digests = roll.Slots.Select(slot => slot.Digest).Where(digest => digest.Length > 0).Distinct();
             github.SetOutput("digest", string.Join(' ', digests));
             github.SetOutput("revision", string.Join(' ', roll.Slots.Select(slot => slot.Revision)));
         }
 
-        if (results.Room is not null) github.SetOutput("room", results.Room.ForTheIssue);
-        if (results.Drift is not null) github.SetOutput("drift", results.Drift.ForTheIssue);
-        if (results.Endings is { } endings)
+        if (results.Of<RoomReport>() is { } room) github.SetOutput("room", room.ForTheIssue);
+        if (results.Of<DriftReport>() is { } drift) github.SetOutput("drift", drift.ForTheIssue);
+        if (results.Of<EndingList>() is { } endings)
         {
             github.SetOutput("endings", endings.ForTheIssue);
             github.SetOutput("deploy-due", endings.IsDeployDue ? "true" : "false");

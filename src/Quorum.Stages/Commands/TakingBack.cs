@@ -1,4 +1,5 @@
 using Quorum.Clients.Changes;
+using Quorum.Cluster;
 using Quorum.Features.Roll.Back;
 using Quorum.Foundation;
 using Quorum.Pipeline;

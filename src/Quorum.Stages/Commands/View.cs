@@ -1,3 +1,4 @@
+using Quorum.Cluster;
 using Quorum.Foundation;
 
 namespace Quorum.Commands;

@@ -1,5 +1,6 @@
 using Quorum.Clients.Aws;
 using Quorum.Clients.Git;
+using Quorum.Cluster;
 using Quorum.Elasticsearch;
 using Quorum.Features.Stacks.Engines;
 using Quorum.Features.UnderWay;
@@ -39,7 +40,7 @@ internal sealed class WorkKeeper(IReadOnlyList<Command> plan)
         if (_open is not { } work || StagesFrom(command) is [_, { HoldsLock: true }, ..]) return outcome;
 
         var tookOver = work.Met(Meeting.Resumes).Count + work.Met(Meeting.Drops).Count > 0;
-        var cluster = run.Results.Rolled?.After ?? run.Results.Infra?.Cluster ?? run.Results.Found;
+        var cluster = run.Results.Cluster;
         if (tookOver && cluster is not null) await TestLeftovers.RemoveAsync(cluster, run.Cancellation);
 
         await work.FinishAsync();

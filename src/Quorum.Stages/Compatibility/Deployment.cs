@@ -28,6 +28,6 @@ public sealed class Deployment(QuorumSettings settings, IClock clock, Action<Sta
 
         await using var runner = new CommandRunner(settings, clock, stages, display);
         foreach (var stage in stages) await runner.RunAsync(stage, cancellation);
-        return runner.Results.Rolled!;
+        return runner.Results.Of<RolledCluster>()!;
     }
 }

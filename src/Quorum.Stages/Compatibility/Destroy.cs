@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Quorum.Cluster;
 using Quorum.Commands;
 using Quorum.Commands.Operate;
 using Quorum.Foundation;
@@ -15,7 +16,7 @@ public sealed class Destroy(StageContext context, IReadOnlyList<string> named)
     public async Task<StageOutcome> RunAsync(
         Func<DestroyPlan, bool> confirmed, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
-        await context.RequireLocalCloudAsync(cancellation);
+        await context.CheckLocalCloudAsync(cancellation);
         var run = new SingleRun(context) { Display = new(progress) };
         return await run.RunAsync(new Given(_named, confirmed), cancellation);
     }

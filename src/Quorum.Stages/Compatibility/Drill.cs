@@ -15,7 +15,7 @@ public sealed class Drill(StageContext context, string? kind, string? slot)
     public Task<StageRun<DrillResult>> RunAsync(
         ProvisionedCluster cluster, IProgress<StageProgress> progress, CancellationToken cancellation) =>
         new SingleRun(context, cluster) { Display = new(progress) }
-            .RunAsync(_command, results => results.Drill, cancellation);
+            .RunAsync(_command, results => results.Of<DrillResult>(), cancellation);
 
     public StageOutcome Preview() => _command.Preview(context.Settings);
 

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Quorum.Cluster;
 using Quorum.Commands;
 using Quorum.Commands.Deploy;
 using Quorum.Foundation;
@@ -18,5 +19,5 @@ public sealed class ProvisionInfra(StageContext context)
     public Task<StageRun<IReadOnlyList<InfraChange>>> PreviewAsync(
         IProgress<StageProgress> progress, CancellationToken cancellation) =>
         new SingleRun(context) { Display = new(progress), DryRun = true }
-            .RunAsync(new ProvisionInfraCommand(), results => results.PlannedChanges, cancellation);
+            .RunAsync(new ProvisionInfraCommand(), results => results.Of<IReadOnlyList<InfraChange>>(), cancellation);
 }

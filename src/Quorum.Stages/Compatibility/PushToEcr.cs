@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Quorum.Cluster;
 using Quorum.Commands;
 using Quorum.Commands.Deploy;
 using Quorum.Foundation;

@@ -11,7 +11,7 @@ public sealed class RefreshInstances(StageContext context, ProvisionedCluster cl
 {
     public Task<StageRun<RolledCluster>> RunAsync(IProgress<StageProgress> progress, CancellationToken cancellation) =>
         new SingleRun(context, cluster) { Display = new(progress) }
-            .RunAsync(new RefreshInstancesCommand(), results => results.Rolled, cancellation);
+            .RunAsync(new RefreshInstancesCommand(), results => results.Of<RolledCluster>(), cancellation);
 
     public Task<StageOutcome> PreviewAsync(CancellationToken cancellation) =>
         new SingleRun(context, cluster) { DryRun = true }.RunAsync(new RefreshInstancesCommand(), cancellation);

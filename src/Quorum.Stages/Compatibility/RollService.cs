@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Quorum.Cluster;
 using Quorum.Commands;
 using Quorum.Commands.Deploy;
 using Quorum.Foundation;
@@ -17,5 +18,5 @@ public sealed class RollService(StageContext context, ProvisionedCluster cluster
 
     public Task<StageRun<RolledCluster>> RunAsync(IProgress<StageProgress> progress, CancellationToken cancellation) =>
         new SingleRun(context, cluster) { Display = new(progress), Results = { Pushed = image } }
-            .RunAsync(new RollServiceCommand(), results => results.Rolled, cancellation);
+            .RunAsync(new RollServiceCommand(), results => results.Of<RolledCluster>(), cancellation);
 }

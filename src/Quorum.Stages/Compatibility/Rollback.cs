@@ -11,7 +11,7 @@ public sealed class Rollback(StageContext context, ProvisionedCluster cluster, b
 {
     public Task<StageRun<RolledCluster>> RunAsync(IProgress<StageProgress> progress, CancellationToken cancellation) =>
         new SingleRun(context, cluster) { Display = new(progress) }
-            .RunAsync(new RollbackCommand(ecsAlone), results => results.Rolled, cancellation);
+            .RunAsync(new RollbackCommand(ecsAlone), results => results.Of<RolledCluster>(), cancellation);
 
     public Task<StageOutcome> PreviewAsync(CancellationToken cancellation) =>
         new SingleRun(context, cluster) { DryRun = true }.RunAsync(new RollbackCommand(ecsAlone), cancellation);

@@ -11,7 +11,7 @@ public sealed class RotateSecrets(StageContext context, ProvisionedCluster clust
 {
     public Task<StageRun<RolledCluster>> RunAsync(IProgress<StageProgress> progress, CancellationToken cancellation) =>
         new SingleRun(context, cluster) { Display = new(progress) }
-            .RunAsync(new RotateSecretsCommand(), results => results.Rolled, cancellation);
+            .RunAsync(new RotateSecretsCommand(), results => results.Of<RolledCluster>(), cancellation);
 
     public Task<StageOutcome> PreviewAsync(CancellationToken cancellation) =>
         new SingleRun(context, cluster) { DryRun = true }.RunAsync(new RotateSecretsCommand(), cancellation);

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Quorum.Cluster;
 using Quorum.Commands;
 using Quorum.Commands.Deploy;
 using Quorum.Foundation;
@@ -16,7 +17,7 @@ public sealed class SmokeTestCluster(
     public Task<StageRun<SmokeResult>> RunAsync(
         IProgress<StageProgress> progress, CancellationToken cancellation, bool writeProbe = true) =>
         new SingleRun(context, cluster) { Display = new(progress) }
-            .RunAsync(new Given(digest, since, writeProbe), results => results.Smoke, cancellation);
+            .RunAsync(new Given(digest, since, writeProbe), results => results.Of<SmokeResult>(), cancellation);
 
     /// <summary>This class takes its expectations as values. It takes no lock, so it may run beside a roll.</summary>
     private sealed record Given(string? Digest, SmokeResult? Result, bool WriteProbe)

@@ -13,5 +13,5 @@ public sealed class Verify(StageContext context, ProvisionedCluster cluster)
     public Task<StageRun<VerifyResult>> RunAsync(
         bool write, IProgress<StageProgress> progress, CancellationToken cancellation) =>
         new SingleRun(context, cluster) { Display = new(progress), DryRun = !write }
-            .RunAsync(new VerifyCommand(), results => results.Verified, cancellation);
+            .RunAsync(new VerifyCommand(), results => results.Of<VerifyResult>(), cancellation);
 }

@@ -11,7 +11,7 @@ public sealed class WipeSlot(StageContext context, ProvisionedCluster cluster, s
 {
     public Task<StageRun<RolledCluster>> RunAsync(IProgress<StageProgress> progress, CancellationToken cancellation) =>
         new SingleRun(context, cluster) { Display = new(progress) }
-            .RunAsync(new WipeSlotCommand(name), results => results.Rolled, cancellation);
+            .RunAsync(new WipeSlotCommand(name), results => results.Of<RolledCluster>(), cancellation);
 
     public Task<StageOutcome> PreviewAsync(CancellationToken cancellation) =>
         new SingleRun(context, cluster) { DryRun = true }.RunAsync(new WipeSlotCommand(name), cancellation);

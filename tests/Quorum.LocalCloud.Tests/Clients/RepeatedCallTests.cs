@@ -4,7 +4,6 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Quorum.Aws;
-using Quorum.Clients.Aws;
 using Quorum.Roll;
 using Quorum.Rollout;
 using Quorum.Settings;

@@ -4,6 +4,7 @@ using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
+using Quorum.Cluster;
 using Quorum.Commands;
 using Quorum.Commands.Deploy;
 using Quorum.Commands.Inspect;
@@ -147,7 +148,7 @@ public sealed class RoomTests : IAsyncLifetime
         await using var runner = new CommandRunner(_settings, SystemClock.Instance, [command], display);
         await runner.RunAsync(command, default);
         TestContext.Current.TestOutputHelper!.Write($"{output}");
-        return ($"{output}", runner.Results.Room);
+        return ($"{output}", runner.Results.Of<RoomReport>());
     }
 
     /// <summary>Counts the readings of metrics, and gives the planted answers first.</summary>

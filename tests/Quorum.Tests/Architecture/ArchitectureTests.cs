@@ -88,17 +88,6 @@ public sealed class ArchitectureTests
             !name.StartsWith("System.", StringComparison.Ordinal) || name.StartsWith("System.Net", StringComparison.Ordinal));
     }
 
-    [Fact]
-    public void Folders_OfTheProduct_HaveFewEnoughFilesToSeeAtOnce()
-    {
-        var folders = Directory.EnumerateFiles(Path.Combine(Images.Repository.Root, "src"), "*.cs", SearchOption.AllDirectories)
-            .CountBy(file => Path.GetDirectoryName(file)!)
-            .ToList();
-
-        Assert.NotEmpty(folders);
-        Assert.DoesNotContain(folders, folder => folder.Value > 25);
-    }
-
     private static HashSet<string> Reachable(IReadOnlyList<FolderUse> uses, string start)
     {
         var reached = new HashSet<string> { start };

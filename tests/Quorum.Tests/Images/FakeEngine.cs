@@ -4,7 +4,6 @@ using System.Text;
 using System.Text.RegularExpressions;
 using Docker.DotNet;
 using Quorum.Images;
-using Quorum.Tests.Elasticsearch;
 
 namespace Quorum.Tests.Images;
 

@@ -1,3 +1,4 @@
+using Quorum.Cluster;
 using Quorum.Commands;
 using Quorum.Features.Endings;
 using Quorum.Foundation;
@@ -19,7 +20,8 @@ public sealed class DeployDueTests : IDisposable
     {
         var now = DateTimeOffset.UnixEpoch;
         var ending = new Ending("kind", "it", now.AddDays(9), Advice.Deploy) { ByDeploy = byDeploy, DueFrom = now.AddDays(dueInDays) };
-        var results = new RunResults { Endings = new(now, [ending], Unread: []) };
+        var results = new RunResults();
+        results.Keep<EndingList>(new(now, [ending], Unread: []));
         var github = GitHubActionsTests.Active(summary: "", _outputs, TextWriter.Null, new Redaction());
 
         new StepOutputs(github, results).Write(SampleReport.Of(failed: true));

@@ -1,7 +1,6 @@
 using System.Reflection;
 using Amazon.SimpleSystemsManagement;
 using Amazon.SimpleSystemsManagement.Model;
-using Quorum.Tests.Rollout;
 
 namespace Quorum.Tests.Secrets;
 

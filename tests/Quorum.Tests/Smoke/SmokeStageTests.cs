@@ -12,16 +12,16 @@ public sealed class SmokeStageTests
     [Fact]
     public void Result_PassedOnRetry_IsReportedAsSuchWithWhatTheFirstSaw()
     {
-        var result = SmokeStage.Result("x", "do this", [Bad, Good, Worse, Good, Good]);
+        var result = CheckResult.Of("x", "do this", [Bad, Good, Worse, Good, Good]);
         Assert.Equal((Verdict.Pass, 4, "bad", true), (result.Verdict, result.Attempt, result.FirstEvidence, result.PassedOnRetry));
         Assert.Contains(Whole(result).Outcome(null).Facts, fact => fact is { Key: "x on attempt 4", Value: "bad" });
-        Assert.False(SmokeStage.Result("x", "do this", [Good, Good]).PassedOnRetry);
+        Assert.False(CheckResult.Of("x", "do this", [Good, Good]).PassedOnRetry);
     }
 
     [Fact]
     public void Result_FailedAtTheEnd_HasItsRemedy()
     {
-        var result = SmokeStage.Result("x", "do this", [Good, Bad, Worse]);
+        var result = CheckResult.Of("x", "do this", [Good, Bad, Worse]);
         Assert.Equal((Verdict.Fail, 3, "worse", "do this"), (result.Verdict, result.Attempt, result.Evidence, result.Remedy));
         var e = Assert.Throws<StageException>(() => Whole(result).Outcome(null));
         Assert.Contains("x: worse", e.Message);
@@ -54,12 +54,12 @@ public sealed class SmokeStageTests
 
     [Fact]
     public void Result_NothingButSkips_HasNotPassed() =>
-        Assert.Throws<StageException>(() => Whole(SmokeStage.Result("x", "", [Finding.Skip("cannot")])).Outcome(null));
+        Assert.Throws<StageException>(() => Whole(CheckResult.Of("x", "", [Finding.Skip("cannot")])).Outcome(null));
 
     [Fact]
     public void Since_EarlierResult_ListsWhatChangedInBothDirections()
     {
-        CheckResult Check(string name, Finding finding) => SmokeStage.Result(name, "", [finding]);
+        CheckResult Check(string name, Finding finding) => CheckResult.Of(name, "", [finding]);
         var earlier = Whole(Check("same", Good), Check("healed", Bad), Check("broke", Good), Check("gone", Good));
         var now = Whole(Check("same", Good), Check("healed", Good), Check("broke", Bad), Check("new", Good));
         Assert.Equal(
@@ -93,7 +93,7 @@ public sealed class SmokeStageTests
     [Fact]
     public void Json_OfAResult_ReadsBackTheSame()
     {
-        var result = Whole(SmokeStage.Result("x", "do this", [Bad]), SmokeStage.Result("y", "", [Bad, Good]));
+        var result = Whole(CheckResult.Of("x", "do this", [Bad]), CheckResult.Of("y", "", [Bad, Good]));
         var text = System.Text.Json.JsonSerializer.Serialize(result, SmokeJson.Default.SmokeResult);
         Assert.Equal(result.Checks, System.Text.Json.JsonSerializer.Deserialize(text, SmokeJson.Default.SmokeResult)!.Checks);
         Assert.Contains("\"verdict\": \"Fail\"", text);

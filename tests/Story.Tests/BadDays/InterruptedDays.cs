@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Text.Json.Nodes;
+using Quorum.Cluster;
 using static Quorum.Testing.PromiseBrokenException;
 
 namespace Quorum.Stories.BadDays;

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.Json.Nodes;
 using Quorum.Clients.Access;
+using Quorum.Cluster;
 using Quorum.Pipeline;
 using Quorum.Secrets;
 using static Quorum.Testing.PromiseBrokenException;

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Quorum.Cluster;
 using static Quorum.Testing.PromiseBrokenException;
 
 namespace Quorum.Stories.BadDays;

@@ -1,3 +1,4 @@
+using Quorum.Cluster;
 using Quorum.Features.Endings;
 using Quorum.LocalCloud.Elasticsearch;
 using Quorum.Secrets;

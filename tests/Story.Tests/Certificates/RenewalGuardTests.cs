@@ -2,6 +2,7 @@ using System.Net;
 using System.Reflection;
 using Amazon.SimpleSystemsManagement;
 using Amazon.SimpleSystemsManagement.Model;
+using Quorum.Cluster;
 using Quorum.Features.Renewal;
 using Quorum.Features.Secrets.Certificates;
 using Quorum.Foundation;

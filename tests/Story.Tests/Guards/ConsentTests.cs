@@ -1,3 +1,4 @@
+using Quorum.Cluster;
 using Quorum.Cluster.History;
 using Quorum.Commands.Deploy.Consent;
 using Quorum.Features.Stacks;

@@ -1,3 +1,4 @@
+using Quorum.Cluster;
 using Quorum.Commands;
 using Quorum.Commands.Deploy.Consent;
 using Quorum.Features.Roll.Back;

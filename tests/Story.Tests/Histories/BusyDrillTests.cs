@@ -1,3 +1,4 @@
+using Quorum.Cluster;
 using Quorum.Commands;
 using Quorum.Commands.Recover;
 using Quorum.Pipeline;

@@ -1,3 +1,4 @@
+using Quorum.Cluster;
 using Quorum.Pipeline;
 using Quorum.Reporting;
 

@@ -1,3 +1,4 @@
+using Quorum.Cluster;
 using Quorum.Commands.Deploy.Consent;
 using Quorum.Foundation;
 using Quorum.Pipeline;

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Quorum.Cluster;
 using Quorum.LocalCloud.Apply;
 using Quorum.Stories.Company;
 

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Quorum.Aws;
 using Quorum.Build.Targets;
+using Quorum.Cluster;
 using Quorum.Commands;
 using Quorum.Commands.Deploy;
 using Quorum.Commands.Inspect;

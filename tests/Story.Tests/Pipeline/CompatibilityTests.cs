@@ -4,6 +4,7 @@ using System.Reflection;
 using System.Text.Json.Nodes;
 using Mono.Cecil;
 using Quorum.Applications;
+using Quorum.Cluster;
 using Quorum.Foundation;
 using Quorum.Reporting;
 using Quorum.Rollout;

@@ -1,5 +1,6 @@
 using Quorum.Aws;
 using Quorum.Clients.Aws;
+using Quorum.Cluster;
 using Quorum.Commands.Deploy;
 using Quorum.Commands.Local;
 using Quorum.Commands.Operate;

@@ -3,6 +3,7 @@ using Amazon.ECS;
 using Quorum.ApiModels;
 using Quorum.Applications;
 using Quorum.Aws;
+using Quorum.Cluster;
 using Quorum.Commands;
 using Quorum.Commands.Deploy;
 using Quorum.Commands.Inspect;
@@ -55,8 +56,8 @@ public sealed class KibanaTests : Story
         await Lab.OnClusterAsync(async (_, cluster) =>
         {
             await cluster.Kibana!.AddTokenAsync(default);
-            await cluster.Kibana.RenewAsync(Lab.Quiet, default);
-            await cluster.Kibana.Service.StopAsync(default);
+            await cluster.Kibana!.RenewAsync(Lab.Quiet, default);
+            await cluster.Kibana!.Service.StopAsync(default);
             return true;
         });
         await Lab.UntilAlarmAsync("kibana", "ALARM");

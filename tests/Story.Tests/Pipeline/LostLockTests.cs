@@ -1,4 +1,5 @@
 using Quorum.Aws;
+using Quorum.Cluster;
 using Quorum.Rollout;
 using Quorum.Stories;
 

@@ -1,5 +1,6 @@
 using Amazon.ECS.Model;
 using Quorum.Aws;
+using Quorum.Cluster;
 using Quorum.Commands;
 using Quorum.Commands.Deploy;
 using Quorum.Commands.Local;

@@ -1,5 +1,6 @@
 using Quorum.Aws;
 using Quorum.Clients.Aws;
+using Quorum.Cluster;
 using Quorum.Commands;
 using Quorum.Commands.Inspect;
 using Quorum.Commands.Operate;

@@ -1,6 +1,7 @@
 using System.Net;
 using Quorum.Aws;
 using Quorum.Clients.Aws;
+using Quorum.Cluster;
 using Quorum.Features.Snapshots.Mending;
 using Quorum.Foundation;
 using Quorum.Stories;

@@ -1,4 +1,3 @@
-using Quorum.Cluster.History;
 using Quorum.Elasticsearch;
 using Quorum.Features.Declarations;
 using Quorum.Foundation;
@@ -69,7 +68,7 @@ internal sealed class ClusterDeclarations(StageContext context)
         {
             if (!isNew)
             {
-                cluster = await context.ReadClusterAsync(cancellation);
+                cluster = await context.FindClusterAsync(cancellation);
                 var deployed = await context.DeployedImages.SingleAsync(cancellation);
                 keepsImage = deployed.Image.Digest == digest;
             }
@@ -103,7 +102,7 @@ internal sealed class ClusterDeclarations(StageContext context)
     public async Task<bool> MayHaveChangedAsync(CancellationToken cancellation)
     {
         var deployed = await context.Deployed.ReadAsync(cancellation);
-        return deployed.Logins is not null || deployed.Definitions?.Content != PartContent.OfDefinitions(_declared);
+        return deployed.Logins is not null || deployed.Definitions?.Content != HashOf(_declared);
     }
 
     /// <inheritdoc cref="DeclarationsDeployer.ApplyLoginsAsync"/>
@@ -141,4 +140,8 @@ internal sealed class ClusterDeclarations(StageContext context)
         var aligning = Deployer.AlignKeysAsync(cluster, outcome, cancellation);
         return await UndoneException.OnFailureAsync("the API keys are not checked", aligning);
     }
+
+    /// <summary>Two checkouts with the same hash declare the same.</summary>
+    public static string HashOf(IEnumerable<Definition> declared) =>
+        ShortHash.Of(declared.Select(definition => $"{definition.Id} {definition.Hash}").Order(StringComparer.Ordinal));
 }

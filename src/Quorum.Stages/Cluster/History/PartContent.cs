@@ -1,4 +1,3 @@
-using Quorum.Features.Declarations;
 using Quorum.Foundation;
 using Quorum.Infra;
 using Quorum.Provisioning;
@@ -11,9 +10,6 @@ internal static class PartContent
 {
     public static string OfStack(QuorumSettings settings) =>
         ShortHash.Of(settings.Infra.ToKeys().Select(option => $"{option.Key}={option.Value}").Order(StringComparer.Ordinal));
-
-    public static string OfDefinitions(IEnumerable<Definition> declared) =>
-        ShortHash.Of(declared.Select(definition => $"{definition.Id} {definition.Hash}").Order(StringComparer.Ordinal));
 
     /// <param name="tag">The image's tag, which is a hash of its files and its version.</param>
     public static string OfNodes(string tag, IEnumerable<SlotOutputs> slots) => OfNodes(

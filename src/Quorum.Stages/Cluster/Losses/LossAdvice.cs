@@ -4,7 +4,6 @@ using Quorum.Foundation;
 using Quorum.Infra.Kibana;
 using Quorum.Pipeline;
 using Quorum.Secrets;
-using Quorum.Smoke;
 
 namespace Quorum.Cluster.Losses;
 
@@ -12,40 +11,6 @@ namespace Quorum.Cluster.Losses;
 internal static class LossAdvice
 {
     private const int Shown = 4;
-
-    /// <summary>
-    /// Adds a loss to a status. What tasks need comes before any other problem, because no remedy that starts a task
-    /// works without it. A login comes last, because an interrupted change of logins looks the same.
-    /// </summary>
-    public static async Task<ClusterStatus> AddAsync(
-        ClusterStatus status, StageContext context, CancellationToken cancellation)
-    {
-        if (status.IsBeingChanged) return status;
-
-        LostParameters lost;
-        try
-        {
-            lost = await LostParameters.FindAsync(context, cancellation);
-        }
-        catch (StageException)
-        {
-            // The nightly role may not list the parameters.
-            return status;
-        }
-
-        if (lost.All.Count == 0) return status;
-
-        var loss = ProblemOf(lost);
-
-        // Without its state, a cluster with TLS was asked in plain HTTP, so all else is an effect.
-        if (status.Problem is null || lost.OfTasks.Contains(lost.Names.TlsState))
-            return status with { Problem = loss, OtherProblems = [], Room = [] };
-
-        if (lost.OfTasks.Count > 0)
-            return status with { Problem = loss, OtherProblems = [status.Problem, .. status.OtherProblems] };
-
-        return status.UnderWay is [] ? status with { OtherProblems = [.. status.OtherProblems, loss] } : status;
-    }
 
     /// <summary>Refuses, for a command that would restart tasks and cannot bring their parameters back.</summary>
     /// <exception cref="StageException">A task could not start again.</exception>
@@ -80,7 +45,7 @@ internal static class LossAdvice
         throw new StageException($"Nothing was changed, because {problem}.", problem.Remedy);
     }
 
-    private static DiagnosedProblem ProblemOf(LostParameters lost)
+    public static DiagnosedProblem ProblemOf(LostParameters lost)
     {
         var verb = lost.All.Count == 1 ? "is" : "are";
         var what = $"{Words.List(lost.All, Shown)} {verb} missing in SSM";

@@ -26,7 +26,7 @@ internal sealed class LostFlag(StageContext context, IProgress<StageProgress> pr
             // The parameter is made before the first service, and deleted after the last.
             var services = await context.EcsCluster.ServicesAsync(cancellation);
             var hasSlots = services.Any(service => ForeignThings.IsOurs(service, context.Settings.ClusterName));
-            if (hasSlots) await ReadBackAsync(await context.ReadClusterAsync(cancellation), cancellation);
+            if (hasSlots) await ReadBackAsync(await context.FindClusterAsync(cancellation), cancellation);
         }
         catch (Exception unread) when (unread is StageException or TransientPortException or RefusedPortException)
         {

@@ -19,7 +19,7 @@ internal sealed class ParameterRepair(StageContext context, IProgress<StageProgr
         if (lost.All.Count == 0) return [];
 
         var keys = RequireConsent(lost);
-        var cluster = await context.ReadClusterAsync(cancellation);
+        var cluster = await context.FindClusterAsync(cancellation);
         var secrets = cluster.Secrets;
         await RequireCaAsync(secrets, lost, cancellation);
         foreach (var key in keys)

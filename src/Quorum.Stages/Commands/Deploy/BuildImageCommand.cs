@@ -40,14 +40,14 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
     {
         // The first stage refuses a wrong cluster/ too, before anything is pushed or provisioned.
         var declarations = new ClusterDeclarations(run.Context);
-        await run.Context.RequireAccountOnAwsAsync(run.Progress, run.Cancellation);
-        var upgrade = await run.Context.Upgrade.RequireAsync(run.Cancellation);
+        await run.Context.CheckAccountOnAwsAsync(run.Progress, run.Cancellation);
+        var upgrade = await run.Context.Versions.RequireAsync(run.Cancellation);
         if (LeadsToTheCluster) await RequireNoLossAsync(run);
         await RequireKibanaAsync(run, run.Image);
 
         var (outcome, image) = await BuildAsync(
             run, run.Image, digest => declarations.CheckAsync(digest, run.Cancellation));
-        var kibana = run.Image.Kibana is null ? null : await BuildAsync(run, run.Image.Kibana, check: null);
+        var kibana = run.Image.Kibana is { } ofKibana ? await BuildAsync(run, ofKibana, check: null) : null;
 
         run.Results.Built = image with { Kibana = kibana?.Value };
         return outcome.With(upgrade).WithKibana(kibana?.Outcome);
@@ -66,12 +66,12 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
         KeyValuePair<string, string>[] found = [.. planned.Source.Facts, .. planned.Kibana?.Source.Facts ?? []];
         if (await run.Context.IsLocalCloudDownAsync(run.Cancellation))
         {
-            run.Context.Upgrade.RequireVersion();
+            run.Context.Versions.RequireVersion();
             return StageOutcome.Planned(Name, $"would build, unless {InRegistry}: {LocalUpCommand.NotRunning}")
                 .With(found);
         }
 
-        var upgrade = await run.Context.Upgrade.RequireAsync(run.Cancellation);
+        var upgrade = await run.Context.Versions.RequireAsync(run.Cancellation);
         await RequireKibanaAsync(run, planned);
 
         var (tag, digest) = await planned.LookAsync(run.Cancellation);

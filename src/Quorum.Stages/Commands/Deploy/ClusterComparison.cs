@@ -17,7 +17,7 @@ internal sealed class ClusterComparison(StageContext context, PlannedCheckout ch
 {
     public async Task<PlanFacts> ReadAsync(CancellationToken cancellation)
     {
-        await context.RequireAccountAsync(new Progress<StageProgress>(), cancellation);
+        await context.CheckAccountAsync(new Progress<StageProgress>(), cancellation);
         var state = await context.Provisioning().ReadAsync(context.Settings, cancellation);
         var present = StackSlots.ClusterOf(state.Graph);
         var infra = await InfraAsync(state.Graph, present, cancellation);
@@ -39,8 +39,8 @@ internal sealed class ClusterComparison(StageContext context, PlannedCheckout ch
         obstacles.Add(roll.Refusal);
         await AskAboutTheNodesAsync(obstacles, roll.Cluster, cancellation);
 
-        var checklist = await context.Upgrade.ChecklistAsync(roll.Cluster, cancellation);
-        var running = await obstacles.AskAsync(() => context.Upgrade.RunningAsync(cancellation));
+        var checklist = await context.Versions.ChecklistAsync(roll.Cluster, cancellation);
+        var running = await obstacles.AskAsync(() => context.Versions.RunningAsync(cancellation));
         var declared = await checkout.Declarations.PlanAsync(roll.Cluster, cancellation, isNew: present is null, keepsImage: !roll.Rolls);
         var ofDefinitions = declared.Changes && roll.Cluster is not null
             ? await new Removals(context).OfDefinitionsAsync(roll.Cluster, cancellation)
@@ -80,10 +80,10 @@ internal sealed class ClusterComparison(StageContext context, PlannedCheckout ch
     /// <summary>Asks what a deployment asks about the version and the security of the running nodes.</summary>
     private async Task AskAboutTheNodesAsync(Obstacles obstacles, ProvisionedCluster? cluster, CancellationToken cancellation)
     {
-        await obstacles.AskAsync(() => context.Upgrade.RequireAsync(cancellation));
+        await obstacles.AskAsync(() => context.Versions.RequireAsync(cancellation));
         if (cluster is null) return;
 
-        await obstacles.AskAsync(() => context.Upgrade.RequireDataAsync(cluster, ClusterUse.Smoke, cancellation));
+        await obstacles.AskAsync(() => context.Versions.RequireDataAsync(cluster, ClusterUse.Smoke, cancellation));
         if (await context.Store.ReadTlsAsync(cancellation) is not null) obstacles.Ask(checkout.RequireTlsToStay);
     }
 

@@ -1,3 +1,4 @@
+using Quorum.Cluster;
 using Quorum.Commands.Deploy.Consent;
 using Quorum.Features.Provisioning;
 using Quorum.Features.Verification;
@@ -93,7 +94,7 @@ internal sealed class DeploymentPlanner(StageContext context)
         var image = _checkout.Image.Name(await _checkout.Image.TagAsync(cancellation));
         var declared = await _checkout.Declarations.PlanAsync(cluster: null, cancellation);
         var obstacles = new Obstacles();
-        obstacles.Ask(context.Upgrade.RequireVersion);
+        obstacles.Ask(context.Versions.RequireVersion);
         return new(infra, image, infra.Render(), $"not known yet: {why}{Environment.NewLine}", declared.Text)
         {
             Refusal = obstacles.Refusal,

@@ -1,6 +1,6 @@
 using System.Text.Json;
-using System.Text.Json.Serialization.Metadata;
-using Quorum.Foundation;
+using Quorum.Commands;
+using Quorum.Commands.Deploy;
 using Quorum.Smoke;
 
 namespace Quorum.Pipeline;
@@ -8,44 +8,14 @@ namespace Quorum.Pipeline;
 /// <summary>Reads the file of <c>--since</c>. Without a path there is no result; a wrong file is bad input.</summary>
 public static class EarlierResult
 {
-    public const string Parameter = "Since";
+    public const string Parameter = ResultFile.Parameter;
 
-    public static KeptPlan? OfPlan(string root, string? path) => Read(
+    public static KeptPlan? OfPlan(string root, string? path) => ResultFile.Read(
         root,
         path,
         PlanJson.Default.KeptPlan,
         "Plan",
         plan => plan is { Tag: not null, Graph.ValueKind: JsonValueKind.Object or JsonValueKind.Array });
 
-    public static SmokeResult? OfSmoke(string root, string? path) => Read(
-        root,
-        path,
-        SmokeJson.Default.SmokeResult,
-        "Smoke",
-        smoke => smoke is { ClusterName: not null, Checks: not null }
-            && smoke.Checks.All(check => check?.Name is not null));
-
-    private static T? Read<T>(string root, string? path, JsonTypeInfo<T> type, string target, Func<T, bool> isWhole)
-        where T : class
-    {
-        if (path is null) return null;
-        try
-        {
-            var result = JsonSerializer.Deserialize(File.ReadAllText(Path.Combine(root, path)), type);
-            if (result is null || !isWhole(result)) throw new JsonException();
-
-            return result;
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException or JsonException)
-        {
-            var why = error switch
-            {
-                JsonException => $"this file is not a result of {target}",
-                FileNotFoundException or DirectoryNotFoundException => "there is no such file",
-                _ => error.Message.TrimEnd('.'),
-            };
-            var rightFile = $"artifacts/{target.ToLowerInvariant()}.json";
-            throw new InputException([new(Parameter, path, $"{why}; {target} writes {rightFile}")]);
-        }
-    }
+    public static SmokeResult? OfSmoke(string root, string? path) => SmokeCommand.ReadResult(root, path);
 }

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Amazon.ECR.Model;
 using Quorum.Clients.Changes;
+using Quorum.Cluster;
 using Quorum.Features.Registry;
 using Quorum.Foundation;
 using Quorum.Images;

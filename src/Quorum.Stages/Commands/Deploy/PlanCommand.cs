@@ -1,4 +1,5 @@
 using Quorum.Clients.Git;
+using Quorum.Cluster;
 using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Reporting;

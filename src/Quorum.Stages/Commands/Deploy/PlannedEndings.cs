@@ -1,3 +1,4 @@
+using Quorum.Cluster;
 using Quorum.Cluster.Endings;
 using Quorum.Features.Endings;
 using Quorum.Features.Secrets;

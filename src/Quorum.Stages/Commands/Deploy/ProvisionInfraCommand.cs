@@ -32,7 +32,7 @@ internal sealed record ProvisionInfraCommand(string? Confirm = null) : Command
         await context.Deployed.NoteStackAsync(isDone: true, run.Cancellation);
 
         var cluster = new ProvisionedCluster(context, result.Outputs);
-        var outcome = result.Outcome.With(await context.RequireAccountAsync(run.Progress, run.Cancellation));
+        var outcome = result.Outcome.With(await context.CheckAccountAsync(run.Progress, run.Cancellation));
         if (restored.Count > 0) outcome = Changed(outcome, $"restored {Words.List(restored)}");
         outcome = await SecureAsync(run, cluster, outcome);
         outcome = await ChooseHttpsAsync(run, cluster, outcome);
@@ -52,7 +52,7 @@ internal sealed record ProvisionInfraCommand(string? Confirm = null) : Command
     {
         var (outcome, changes) = await new StackUpdate(run.Context, run.Progress).PreviewAsync(run.Cancellation);
         await new RemovalGuard(run.Context, Confirm) { IsPreview = true }.RequireForInfraAsync(run.Cancellation);
-        run.Results.PlannedChanges = changes;
+        run.Results.Keep(changes);
         return outcome;
     }
 

@@ -26,8 +26,8 @@ internal sealed record PushToEcrCommand : Command
     {
         var built = run.Results.Built ?? throw RunResults.Skipped(Advice.To("BuildImage"));
         var stack = await run.Context.RefuseWrongStackAsync(run.Cancellation);
-        var upgrade = await run.Context.Upgrade.RequireAsync(run.Cancellation);
-        var account = await run.Context.RequireAccountAsync(run.Progress, run.Cancellation);
+        var upgrade = await run.Context.Versions.RequireAsync(run.Cancellation);
+        var account = await run.Context.CheckAccountAsync(run.Progress, run.Cancellation);
         await run.Context.RequireFitAsync(stack, run.Progress, run.Cancellation);
 
         var (outcome, image) = await EnsureAsync(run, run.Settings, built);

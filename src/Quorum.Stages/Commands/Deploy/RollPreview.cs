@@ -48,7 +48,7 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
         ProvisionedCluster? cluster = null;
         try
         {
-            cluster = await context.ReadClusterAsync(cancellation);
+            cluster = await context.FindClusterAsync(cancellation);
             var preview = await OfClusterAsync(context, cluster, image, cancellation);
             return await preview.WithSpotAsync(context, cluster, cancellation);
         }

@@ -58,14 +58,14 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
         var held = new HeldRoll(run, cluster, declarations, removals);
 
         // Refuse what can be known before a slot is touched.
-        await run.Context.Upgrade.RequireAsync(run.Cancellation);
+        await run.Context.Versions.RequireAsync(run.Cancellation);
         await removals.RequireAsync(run.Cancellation);
         var wayBack = await removals.WayBackAsync(run.Cancellation);
         await certificates.RequireNoneExpiredAsync(run.Cancellation, areDatesCorrected: run.Results.Infra is not null);
         var conditions = await RequireConditionsAsync(run, cluster, image);
         await held.WatchAsync(cluster.Status.RequireOwnDataAsync(run.Cancellation));
         await PrepareClusterAsync(run, cluster, users, declarations);
-        var data = await run.Context.Upgrade.RequireDataAsync(cluster, ClusterUse.Deploy, run.Cancellation);
+        var data = await run.Context.Versions.RequireDataAsync(cluster, ClusterUse.Deploy, run.Cancellation);
 
         await held.ApplyLoginsAsync();
 
@@ -92,7 +92,8 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
         outcome = await AfterRollAsync(rolled, new KeystoreCleanup(after).FinishAsync(outcome, run.Cancellation));
         outcome = await AdviseAsync(run, after, outcome);
 
-        run.Results.Rolled = rolled with { After = after };
+        run.Results.Keep(new ReshapedCluster(after));
+        run.Results.Keep(rolled with { After = after });
         return GoingBack(outcome, wayBack);
 
         async Task<StageOutcome> ApplyDeclarationsAsync(StageOutcome soFar)
@@ -126,7 +127,7 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
 
         var (text, rolls, cluster, refusal) = await RollPreview.MakeAsync(context, run.Image, run.Cancellation);
         if (refusal is not null) throw refusal;
-        if (cluster is not null) await context.Upgrade.RequireDataAsync(cluster, ClusterUse.Smoke, run.Cancellation);
+        if (cluster is not null) await context.Versions.RequireDataAsync(cluster, ClusterUse.Smoke, run.Cancellation);
 
         var (declared, changes) = await declarations.PlanAsync(cluster, run.Cancellation);
         if (declared.Length > 0) text = $"{text.TrimEnd()}\ncluster/:\n{declared}";
@@ -185,7 +186,7 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
     private async Task<StageRun<RolledCluster>> HoldAsync(CommandRun run, ProvisionedCluster cluster, StandingRollback rollback)
     {
         var rolled = await rollback.RollAsync(run, cluster, Name);
-        run.Results.Held = await run.Context.DeployedImages.SingleAsync(run.Cancellation);
+        if (await run.Context.DeployedImages.SingleAsync(run.Cancellation) is var (image, version)) run.Results.Held = new(image, version);
         return rolled;
     }
 

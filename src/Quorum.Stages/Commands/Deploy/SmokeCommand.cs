@@ -22,7 +22,15 @@ internal record SmokeCommand(string Root, string? Since, bool WriteProbe) : Comm
     /// </summary>
     protected virtual bool TestsTheCheckout => false;
 
-    public override void Check() => EarlierResult.OfSmoke(Root, Since);
+    public static SmokeResult? ReadResult(string root, string? path) => ResultFile.Read(
+        root,
+        path,
+        SmokeJson.Default.SmokeResult,
+        "Smoke",
+        smoke => smoke is { ClusterName: not null, Checks: not null }
+            && smoke.Checks.All(check => check?.Name is not null));
+
+    public override void Check() => ReadResult(Root, Since);
 
     /// <summary>A check that fails has its own remedy, and the probe has removed its index.</summary>
     public override Task<bool> LeavesWorkAsync(CommandRun run, Exception failure) => Task.FromResult(false);
@@ -36,7 +44,7 @@ internal record SmokeCommand(string Root, string? Since, bool WriteProbe) : Comm
     protected virtual string? ExpectedDigest(CommandRun run) => (run.Results.Held?.Image ?? run.Results.Pushed)?.Digest;
 
     /// <summary>Returns an earlier result to compare with, or null.</summary>
-    protected virtual SmokeResult? Earlier() => EarlierResult.OfSmoke(Root, Since);
+    protected virtual SmokeResult? Earlier() => ReadResult(Root, Since);
 
     private async Task<StageOutcome> TestAndReportAsync(CommandRun run, bool writes)
     {
@@ -53,8 +61,8 @@ internal record SmokeCommand(string Root, string? Since, bool WriteProbe) : Comm
         finally
         {
             // The report shows the cluster before and after a roll.
-            var hasRolled = run.Results.Rolled?.Report is { Sets.Count: > 0 } or { Created.Count: > 0 };
-            if (hasRolled) run.Results.StatusAfterRoll = await cluster.StatusOrNullAsync(run.Cancellation);
+            var hasRolled = run.Results.Of<RolledCluster>()?.Report is { Sets.Count: > 0 } or { Created.Count: > 0 };
+            if (hasRolled) run.Results.Keep(await cluster.Status.ReadOrNullAsync(run.Cancellation));
         }
     }
 
@@ -78,15 +86,15 @@ internal record SmokeCommand(string Root, string? Since, bool WriteProbe) : Comm
         var alarms = digest is null ? await cluster.Status.AlarmsAsync(run.Cancellation) : [];
         var doubts = run.Settings.KnownVersions.Doubts(version, run.Context.Clock.Now);
 
-        run.Results.Endings = await endings;
+        run.Results.Keep(await endings);
         var outcome = await JudgeAsync(run, cluster, result, earlier);
         string[] warnings = [.. doubts, .. alarms.Select(alarm => $"alarm: {alarm}")];
         foreach (var warning in warnings) outcome = outcome.With(StageOutcome.Warning, warning);
-        outcome = outcome.With([.. run.Results.Endings.Facts]);
+        outcome = outcome.With([.. (await endings).Facts]);
         if (alarms.Count > 0)
             outcome = outcome with { Summary = $"{outcome.Summary}; see the alarms: {Advice.Status}" };
 
-        run.Results.Smoke = result;
+        run.Results.Keep(result);
         return outcome with { Next = (Remedy)Advice.ListNodes };
 
         async Task<SmokeExpectation> ExpectAgainAsync()
@@ -124,7 +132,7 @@ internal record SmokeCommand(string Root, string? Since, bool WriteProbe) : Comm
         var lasting = await cluster.Status.LastingProblemAsync(cancellation);
         if (lasting is not null) return lasting;
 
-        var status = await cluster.StatusOrNullAsync(cancellation);
+        var status = await cluster.Status.ReadOrNullAsync(cancellation);
         if (status is not { Reshaping: [var what] }) return null;
         return new($"The cluster is being reshaped: {what}", ShapeChange.FinishIt);
     }

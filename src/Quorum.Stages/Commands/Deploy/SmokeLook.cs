@@ -1,3 +1,4 @@
+using Quorum.Cluster;
 using Quorum.Cluster.Declarations;
 using Quorum.Cluster.Overview;
 using Quorum.Elasticsearch;
@@ -59,7 +60,7 @@ internal sealed class SmokeLook(CommandRun run, Func<ProvisionedCluster, string,
         return versions.MaxBy(ElasticsearchVersion.Parse) ?? run.Settings.ElasticsearchVersion;
     }
 
-    private KeyValuePair<string, string>[] Deployed() => run.Results.Standing switch
+    private KeyValuePair<string, string>[] Deployed() => run.Results.Of<Standing>() switch
     {
         null => [],
         { Rollback: { } rollback, Text: var text } => [new(Standing.Fact, text), new(StageOutcome.Warning, rollback)],
@@ -68,9 +69,11 @@ internal sealed class SmokeLook(CommandRun run, Func<ProvisionedCluster, string,
 
     private async Task<KeyValuePair<string, string>[]> ReadRoomAndDriftAsync(ProvisionedCluster cluster)
     {
-        run.Results.Room = new RoomReport(await cluster.Status.RoomAsync(run.Cancellation));
-        run.Results.Drift = await DriftReport.ReadAsync(cluster, run.Cancellation);
-        return [.. run.Results.Room.Facts, .. run.Results.Drift.Facts];
+        var room = new RoomReport(await cluster.Status.RoomAsync(run.Cancellation));
+        run.Results.Keep(room);
+        var drift = await DriftReport.ReadAsync(cluster, run.Cancellation);
+        run.Results.Keep(drift);
+        return [.. room.Facts, .. drift.Facts];
     }
 
     /// <summary>One failed check must not hide a disk that fills. A cluster without a master is not asked again.</summary>

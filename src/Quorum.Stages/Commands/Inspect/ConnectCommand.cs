@@ -1,5 +1,6 @@
 using Quorum.Access;
 using Quorum.Clients.Access;
+using Quorum.Cluster;
 using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Secrets;

@@ -1,5 +1,6 @@
 using System.Text;
 using Quorum.Clients.Changes;
+using Quorum.Cluster;
 using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Secrets;

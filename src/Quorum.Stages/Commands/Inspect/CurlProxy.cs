@@ -1,4 +1,5 @@
 using Quorum.Access;
+using Quorum.Cluster;
 
 namespace Quorum.Commands.Inspect;
 

@@ -1,4 +1,5 @@
 using Quorum.Clients.Access;
+using Quorum.Cluster;
 using Quorum.Foundation;
 using Quorum.Infra.Kibana;
 using Quorum.Pipeline;

@@ -158,11 +158,11 @@ internal sealed record StatusCommand(bool Watch, bool Json) : View
             try
             {
                 var status = await cluster.Status.ReadAsync(run.Cancellation, room: room);
-                status = status with { Deployed = run.Results.Standing?.Text };
+                status = status with { Deployed = run.Results.Of<Standing>()?.Text };
                 status = await WithEndingsAsync(status, cluster, run.Cancellation);
                 status = await WithMoveAsync(status, cluster, run.Cancellation);
                 status = await WithSpotAsync(status, cluster, run.Cancellation);
-                return await LossAdvice.AddAsync(status, run.Context, run.Cancellation);
+                return await LossInStatus.AddAsync(status, run.Context, run.Cancellation);
             }
             catch (NoInstanceException none)
             {

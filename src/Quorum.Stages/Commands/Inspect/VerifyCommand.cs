@@ -1,5 +1,6 @@
 using Quorum.Clients.Aws;
 using Quorum.Clients.Internet;
+using Quorum.Cluster;
 using Quorum.Elasticsearch;
 using Quorum.Features.Verification;
 using Quorum.Foundation;
@@ -51,7 +52,7 @@ internal sealed record VerifyCommand : Command
             outcome = await WideLogins.AddToAsync(outcome, accounts, run.Cancellation);
         }
 
-        run.Results.Verified = result;
+        run.Results.Keep(result);
         return outcome;
     }
 

@@ -1,5 +1,6 @@
 using Quorum.Aws;
 using Quorum.Clients.Local;
+using Quorum.Cluster;
 using Quorum.Foundation;
 using Quorum.Local;
 using Quorum.Provisioning;

@@ -1,3 +1,4 @@
+using Quorum.Cluster;
 using Quorum.Elasticsearch;
 using Quorum.Features.Moving;
 using Quorum.Features.UnderWay;

@@ -1,3 +1,4 @@
+using Quorum.Cluster;
 using Quorum.Commands.Recover;
 using Quorum.Elasticsearch;
 using Quorum.Features.Moving;

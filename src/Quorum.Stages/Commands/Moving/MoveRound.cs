@@ -1,5 +1,6 @@
 using Quorum.Clients.Access;
 using Quorum.Clients.Elasticsearch;
+using Quorum.Cluster;
 using Quorum.Elasticsearch;
 using Quorum.Features.Moving;
 using Quorum.Features.Snapshots.Choice;

@@ -1,5 +1,6 @@
 using Quorum.Clients.Access;
 using Quorum.Clients.Aws;
+using Quorum.Cluster;
 using Quorum.Foundation;
 using Quorum.Pipeline;
 

@@ -1,3 +1,4 @@
+using Quorum.Cluster;
 using Quorum.Cluster.Overview;
 using Quorum.Drills;
 using Quorum.Features.Drills;
@@ -64,7 +65,7 @@ internal sealed record DrillCommand(string? DrillKind, string? DrillSlot, bool W
         var result = await exercise.RunAsync(run.Cancellation);
 
         run.Context.Artifacts.WriteText($"drill-{result.Kind}.json", result.ToJson() + "\n");
-        run.Results.Drill = result;
+        run.Results.Keep(result);
         return StageOutcome.Changed(
             Name,
             $"{result}",

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.RegularExpressions;
+using Quorum.Cluster;
 using Quorum.Cluster.Losses;
 using Quorum.Features.Images.Config;
 using Quorum.Features.Kibana;

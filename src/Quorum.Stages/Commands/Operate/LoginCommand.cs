@@ -1,5 +1,6 @@
 using Quorum.Applications;
 using Quorum.Clients.Access;
+using Quorum.Cluster;
 using Quorum.Features.Secrets;
 using Quorum.Foundation;
 using Quorum.Pipeline;

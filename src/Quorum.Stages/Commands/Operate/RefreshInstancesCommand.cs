@@ -29,7 +29,7 @@ internal sealed record RefreshInstancesCommand(string? SlotToRefresh = null) : C
         var roll = new ProvedRoll(run.Context, cluster);
         var policies = RollPolicies.For(run.Settings);
         var (outcome, rolled) = await roll.RunAsync(Name, chosen.Goal, policies, run.Progress, run.Cancellation);
-        run.Results.Rolled = rolled;
+        run.Results.Keep(rolled);
 
         // The bastion comes last, because the roll asks the cluster through it.
         if (chosen.Bastion is { } bastion)

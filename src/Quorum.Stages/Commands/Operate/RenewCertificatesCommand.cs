@@ -1,4 +1,5 @@
 using Quorum.Clients.Access;
+using Quorum.Cluster;
 using Quorum.Cluster.Declarations;
 using Quorum.Cluster.Losses;
 using Quorum.Elasticsearch;

@@ -24,7 +24,7 @@ internal sealed record RestartCommand(string? SlotToRestart = null) : Command
         // The revision before is the same, so going back to it would only restart the slots again.
         var policy = RollPolicies.For(run.Settings) with { AutomaticRollback = false };
         var (outcome, rolled) = await new ProvedRoll(run.Context, cluster).RunAsync(Name, goal, policy, run.Progress, run.Cancellation);
-        run.Results.Rolled = rolled;
+        run.Results.Keep(rolled);
         return outcome;
     }
 

@@ -56,7 +56,7 @@ internal sealed record RotateSecretsCommand : Command
         if (hasPasswords) outcome = outcome.With(StageOutcome.Warning, EarlierPasswords);
         if (until is not null) outcome = WithOtherClients(outcome, run);
 
-        run.Results.Rolled = lastRoll;
+        run.Results.Keep(lastRoll);
         return outcome with { Started = started };
     }
 

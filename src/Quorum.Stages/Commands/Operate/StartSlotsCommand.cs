@@ -1,3 +1,4 @@
+using Quorum.Cluster;
 using Quorum.Cluster.Declarations;
 using Quorum.Foundation;
 

@@ -1,3 +1,4 @@
+using Quorum.Cluster;
 using Quorum.Features.Alarms;
 using Quorum.Foundation;
 using Quorum.Infra.Alarms;

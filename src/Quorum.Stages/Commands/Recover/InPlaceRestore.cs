@@ -1,3 +1,4 @@
+using Quorum.Cluster;
 using Quorum.Elasticsearch;
 using Quorum.Features.Snapshots.Mending;
 using Quorum.Foundation;

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Quorum.Cluster;
 using Quorum.Features.Snapshots.Restore;
 using Quorum.Foundation;
 using Quorum.Pipeline;

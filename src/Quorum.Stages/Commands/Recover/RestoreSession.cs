@@ -1,4 +1,5 @@
 using Quorum.Clients.Changes;
+using Quorum.Cluster;
 using Quorum.Elasticsearch;
 using Quorum.Features.Snapshots.Choice;
 using Quorum.Features.Snapshots.Mending;

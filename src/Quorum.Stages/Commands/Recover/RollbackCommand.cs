@@ -26,7 +26,7 @@ internal sealed record RollbackCommand(bool EcsAlone) : Command
 
         var (outcome, rolled) = await new TakingBack(run, cluster).RunAsync(Name, EcsAlone);
 
-        run.Results.Rolled = rolled;
+        run.Results.Keep(rolled);
         if (outcome.Result == StageResult.Unchanged)
         {
             const string summary = "no slot was restarted: each runs the last good revision that Quorum knows";

@@ -1,5 +1,6 @@
 using Quorum.Clients.Aws;
 using Quorum.Clients.Aws.Buckets;
+using Quorum.Cluster;
 using Quorum.Features.Snapshots.Restore;
 using Quorum.Foundation;
 using Quorum.Infra.Config;

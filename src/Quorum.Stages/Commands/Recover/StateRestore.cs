@@ -1,4 +1,5 @@
 using Quorum.Clients.Aws;
+using Quorum.Cluster;
 using Quorum.Elasticsearch;
 using Quorum.Features.Snapshots.Choice;
 using Quorum.Features.Snapshots.Restore;

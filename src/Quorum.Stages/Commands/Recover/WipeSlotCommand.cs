@@ -1,4 +1,5 @@
 using Quorum.Clients.Aws;
+using Quorum.Cluster;
 using Quorum.Cluster.Overview;
 using Quorum.Foundation;
 using Quorum.Pipeline;
@@ -48,7 +49,7 @@ internal sealed record WipeSlotCommand(string? SlotToWipe, bool NewVolume = fals
         var policy = RollPolicies.For(run.Settings) with { AutomaticRollback = false };
         var roll = new ProvedRoll(run.Context, cluster);
         var (outcome, rolled) = await roll.RunAsync(Name, goal, policy, run.Progress, run.Cancellation);
-        run.Results.Rolled = rolled;
+        run.Results.Keep(rolled);
 
         var version = $"{SlotIn(goal).Version}";
         var configured = run.Settings.ElasticsearchVersion;

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Quorum.Cluster;
 using Quorum.Cluster.Declarations;
 using Quorum.Features.Declarations;
 using Quorum.Foundation;
@@ -20,7 +21,7 @@ internal sealed record ExportCommand : Command
     private async Task<StageOutcome> ExportAsync(CommandRun run, bool write)
     {
         var declared = ClusterDeclarations.Read(run.Settings).Select(definition => definition.Id).ToList();
-        var cluster = await run.Context.ReadClusterAsync(run.Cancellation);
+        var cluster = await run.Context.FindClusterAsync(run.Cancellation);
         var client = await cluster.ClientAsync(ClusterUse.Smoke, run.Cancellation);
         var content = (await ClusterContent.ReadAsync(client, [], run.Cancellation, always: true))!;
 

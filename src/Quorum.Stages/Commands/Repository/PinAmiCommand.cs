@@ -1,3 +1,4 @@
+using Quorum.Cluster;
 using Quorum.Foundation;
 using Quorum.Provisioning.Pinning;
 
@@ -20,7 +21,7 @@ internal sealed record PinAmiCommand : Command
 
     private static async Task<StageOutcome> PinAsync(CommandRun run, bool write)
     {
-        await run.Context.RequireAccountOnAwsAsync(run.Progress, run.Cancellation);
+        await run.Context.CheckAccountOnAwsAsync(run.Progress, run.Cancellation);
         var pinner = new AmiPinner(run.Context.Aws.Ssm, run.Context.Clock);
         return await pinner.RunAsync(run.Settings, run.Cancellation, write);
     }

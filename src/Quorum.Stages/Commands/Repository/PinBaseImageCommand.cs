@@ -1,4 +1,5 @@
 using Quorum.Clients.Internet;
+using Quorum.Cluster;
 using Quorum.Foundation;
 using Quorum.Images;
 

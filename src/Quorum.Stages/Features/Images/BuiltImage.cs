@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Quorum.Registry;
 using Quorum.Settings;
 
 namespace Quorum.Images;
@@ -29,7 +30,7 @@ public sealed record ImagePart(string Platform, string Repository, string Tag)
     /// Prefix of the tag of one platform's image. An engine cannot push by digest alone, and the content tag may only name the complete
     /// image: otherwise a run that ended between two platforms would look complete.
     /// </summary>
-    public const string Prefix = "part-";
+    public const string Prefix = LifecyclePolicy.PartPrefix;
 
     /// <summary>Its name in the engine.</summary>
     public string Name => $"{Repository}:{Tag}";

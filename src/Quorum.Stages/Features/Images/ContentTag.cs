@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using Quorum.Registry;
 
 namespace Quorum.Images;
 
@@ -12,7 +13,7 @@ public static class ContentTag
     /// <summary>
     /// Not <c>sha256-</c>: tags with that prefix stay mutable for referrers (signatures, SBOM), and this tag must be immutable.
     /// </summary>
-    public const string Prefix = "quorum-";
+    public const string Prefix = LifecyclePolicy.ContentPrefix;
 
     // Increase this when the encoding changes, so that old and new tags never match.
     private const string Scheme = "quorum-content-tag-1";

@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Quorum.Images;
 
 namespace Quorum.Registry;
 
@@ -12,6 +11,8 @@ namespace Quorum.Registry;
 public static class LifecyclePolicy
 {
     public const string KeepPrefix = "keep-";
+
+    internal const string ContentPrefix = "quorum-", PartPrefix = "part-";
 
     /// <summary>Largest number of <c>keep-</c> tags in a repository.</summary>
     public const int MaxKept = 500;
@@ -28,13 +29,13 @@ public static class LifecyclePolicy
            "selection": {"tagStatus": "tagged", "tagPrefixList": ["{{KeepPrefix}}"],
                          "countType": "imageCountMoreThan", "countNumber": {{2 * MaxKept}} }, "action": {"type": "expire"} },
           {"rulePriority": 2, "description": "Of the images nobody deploys, the last {{UnusedImages}}",
-           "selection": {"tagStatus": "tagged", "tagPrefixList": ["{{ContentTag.Prefix}}"],
+           "selection": {"tagStatus": "tagged", "tagPrefixList": ["{{ContentPrefix}}"],
                          "countType": "imageCountMoreThan", "countNumber": {{UnusedImages}} }, "action": {"type": "expire"} },
           {"rulePriority": 3, "description": "Manifests without a tag after {{Days}} days",
            "selection": {"tagStatus": "untagged",
                          "countType": "sinceImagePushed", "countUnit": "days", "countNumber": {{Days}} }, "action": {"type": "expire"} },
           {"rulePriority": 4, "description": "Images of one platform outside every index after {{Days}} days",
-           "selection": {"tagStatus": "tagged", "tagPrefixList": ["{{ImagePart.Prefix}}"],
+           "selection": {"tagStatus": "tagged", "tagPrefixList": ["{{PartPrefix}}"],
                          "countType": "sinceImagePushed", "countUnit": "days", "countNumber": {{Days}} }, "action": {"type": "expire"} }
         ]}
         """;

@@ -63,4 +63,15 @@ public sealed record CheckResult(string Name, Verdict Verdict, string Evidence, 
 
     [JsonIgnore]
     public string WholeEvidence => PassedOnRetry ? $"{Evidence} (first: {FirstEvidence})" : Evidence;
+
+    /// <param name="found">One finding per attempt.</param>
+    internal static CheckResult Of(string name, string remedy, List<Finding> found)
+    {
+        var last = found[^1];
+        if (last.Verdict == Verdict.Fail) return new(name, last.Verdict, last.Evidence, remedy, found.Count);
+        var failed = found.FindLastIndex(each => each.Verdict == Verdict.Fail);
+        return failed < 0
+            ? new(name, last.Verdict, last.Evidence, "", 1)
+            : new(name, last.Verdict, last.Evidence, "", failed + 2, found.Find(each => each.Verdict == Verdict.Fail)!.Evidence);
+    }
 }

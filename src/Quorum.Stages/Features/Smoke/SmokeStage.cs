@@ -110,8 +110,8 @@ public sealed class SmokeStage(ElasticsearchClient client, IClock clock, Elastic
         }
         List<CheckResult> results =
         [
-            .. checks.Select(check => Result(check.Name, check.RemedyFor(seen, expected), findings[check.Name])),
-            Result(SmokeChecks.WriteProbe, WriteProbe.Remedy, [await ProbeAsync(seen, cancellation)]),
+            .. checks.Select(check => CheckResult.Of(check.Name, check.RemedyFor(seen, expected), findings[check.Name])),
+            CheckResult.Of(SmokeChecks.WriteProbe, WriteProbe.Remedy, [await ProbeAsync(seen, cancellation)]),
         ];
         foreach (var result in results)
             progress.Report(new(result.Name, result.Verdict.ToString().ToLowerInvariant(), null, result.Evidence));
@@ -122,15 +122,4 @@ public sealed class SmokeStage(ElasticsearchClient client, IClock clock, Elastic
         writer is null ? Finding.Skip("this profile only reads (WriteProbe = false)")
         : seen.Master.Value is null ? Finding.Skip("there is no elected master to make an index")
         : await new WriteProbe(writer, clock) { Nodes = seen.Nodes.Value ?? [] }.RunAsync(seen.Zones, cancellation);
-
-    /// <param name="found">One finding per attempt.</param>
-    internal static CheckResult Result(string name, string remedy, List<Finding> found)
-    {
-        var last = found[^1];
-        if (last.Verdict == Verdict.Fail) return new(name, last.Verdict, last.Evidence, remedy, found.Count);
-        var failed = found.FindLastIndex(each => each.Verdict == Verdict.Fail);
-        return failed < 0
-            ? new(name, last.Verdict, last.Evidence, "", 1)
-            : new(name, last.Verdict, last.Evidence, "", failed + 2, found.Find(each => each.Verdict == Verdict.Fail)!.Evidence);
-    }
 }

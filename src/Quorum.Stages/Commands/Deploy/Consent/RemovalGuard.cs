@@ -1,4 +1,5 @@
 using Quorum.Clients.Git;
+using Quorum.Cluster;
 using Quorum.Cluster.Declarations;
 using Quorum.Cluster.History;
 using Quorum.Foundation;
@@ -32,7 +33,7 @@ internal sealed class RemovalGuard(StageContext context, string? confirm)
 
     private string Root => context.Settings.Root;
 
-    private string DeclaredContent => PartContent.OfDefinitions(ClusterDeclarations.Read(context.Settings));
+    private string DeclaredContent => ClusterDeclarations.HashOf(ClusterDeclarations.Read(context.Settings));
 
     private Input.Settings.Consent Consent => context.Settings.Consent;
 

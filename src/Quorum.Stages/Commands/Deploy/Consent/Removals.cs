@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Quorum.Cluster;
 using Quorum.Cluster.Declarations;
 using Quorum.Elasticsearch;
 using Quorum.Features.Declarations;
@@ -44,7 +45,7 @@ internal sealed class Removals(StageContext context)
         {
             if (await context.Store.ReadBootstrappedAsync(cancellation) is null) return [];
 
-            cluster ??= await context.ReadClusterAsync(cancellation);
+            cluster ??= await context.FindClusterAsync(cancellation);
             if (await cluster.WhyAwayAsync(ClusterUse.Smoke, cancellation) is not null) return null;
 
             var declared = ClusterDeclarations.Read(context.Settings);

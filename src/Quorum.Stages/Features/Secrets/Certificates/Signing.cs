@@ -1,5 +1,3 @@
-using Quorum.Secrets;
-
 namespace Quorum.Features.Secrets.Certificates;
 
 /// <summary>
@@ -10,16 +8,21 @@ namespace Quorum.Features.Secrets.Certificates;
 /// <param name="FormerEnds">The earliest end among the nodes that started before the signing.</param>
 internal sealed record Signing(DateTimeOffset At, DateTimeOffset Ends, DateTimeOffset FormerEnds)
 {
+    public static readonly TimeSpan NodeValidity = TimeSpan.FromDays(365);
+
+    /// <summary>Certificates start to be valid this long ago, for instances whose clock is a little behind.</summary>
+    public static readonly TimeSpan Skew = TimeSpan.FromHours(1);
+
     /// <summary>The signing before this one, as long as a node may have its certificates.</summary>
     public Signing? Former { get; init; }
 
     public static Signing Of(CertificateLife stored) =>
-        new(stored.Begins + CertificateAuthority.Skew, stored.Ends, stored.Ends);
+        new(stored.Begins + Skew, stored.Ends, stored.Ends);
 
     /// <summary>Until the first renewal nothing is noted, because the certificates were made together with their CA.</summary>
     public static Signing Along(CertificateLife ca)
     {
-        var ends = ca.Begins + CertificateAuthority.Skew + CertificateAuthority.NodeValidity;
+        var ends = ca.Begins + Skew + NodeValidity;
         return Of(ca with { Ends = ends });
     }
 

@@ -1,7 +1,7 @@
 using Quorum.Foundation;
 using Spectre.Console;
 
-namespace Quorum.Commands;
+namespace Quorum.Cluster;
 
 /// <summary>The one way in which a command tells a person something: as progress, as a line, or as data.</summary>
 internal interface IOutput : IProgress<StageProgress>

@@ -5,7 +5,7 @@ using Quorum.Features.UnderWay;
 using Quorum.Foundation;
 using Quorum.Pipeline;
 
-namespace Quorum.Cluster.Overview;
+namespace Quorum.Cluster;
 
 /// <summary>Which commit a cluster has, and how far the repository has moved on. It is for commands that only look.</summary>
 /// <param name="Commit">The full id of the commit that the nodes have, or that an unfinished deployment goes to. Null without git.</param>

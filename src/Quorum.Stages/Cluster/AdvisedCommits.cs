@@ -2,7 +2,7 @@ using Quorum.Clients.Git;
 using Quorum.Cluster.History;
 using Quorum.Foundation;
 
-namespace Quorum.Cluster.Overview;
+namespace Quorum.Cluster;
 
 /// <summary>Chooses the commits that advice switches to. It names none rather than one that lacks something which is deployed.</summary>
 internal sealed class AdvisedCommits(Deployed deployed, string root, MainBranch main)

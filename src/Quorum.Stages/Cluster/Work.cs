@@ -1,7 +1,7 @@
 using Quorum.Clients.Changes;
 using Quorum.Features.UnderWay;
 
-namespace Quorum.Commands;
+namespace Quorum.Cluster;
 
 /// <summary>
 /// One command's place in the record of what is under way. The record is written just before the command's first write,

@@ -1,0 +1,60 @@
+using Quorum.Features.Stacks;
+using Quorum.Foundation;
+using Quorum.Pipeline;
+using Quorum.Provisioning;
+using Quorum.Roll;
+using Quorum.Settings;
+
+namespace Quorum.Cluster;
+
+/// <summary>Gives a run its cluster, with the lock and the records.</summary>
+internal static class ClusterExtensions
+{
+    extension(StageContext context)
+    {
+        public ClusterLock Lock => context.Part(() => new ClusterLock(context));
+
+        public SsmRollStore Store =>
+            new(context.Aws.Ssm, context.Settings.ParameterPath) { Lock = RollPolicies.For(context.Settings).Lock };
+
+        public ProvisionStage Provisioning(PlanCheck? check = null, StackKeeping? keep = null, PlanCheck? beforeUpdate = null) =>
+            new(context.Clock, check: check, keep: keep)
+            {
+                Clients = context.StackClients,
+                BeforeUpdate = beforeUpdate,
+                Fit = context.Fit,
+                Replaced = new(() => context.Aws.Ec2, context.Settings),
+                Volumes = new(() => context.Aws.Ec2, context.Settings, new OtherCopies(context).AreWholeAsync),
+                RecordedRelease = async cancellation => (await context.Deployed.ReadAsync(cancellation)).Stack?.Release,
+                IsWholeWithout = new OtherCopies(context).AreWholeAsync,
+            };
+
+        /// <summary>Guards a command that does not read the cluster.</summary>
+        /// <returns>The stack on AWS, if it can be read.</returns>
+        public async Task<ResourceGraph?> RefuseWrongStackAsync(CancellationToken cancellation)
+        {
+            try
+            {
+                if (context.Settings.Cloud != CloudKind.Aws) return null;
+
+                return (await context.Provisioning().ReadAsync(context.Settings, cancellation)).Graph;
+            }
+            catch (StageException unread) when (unread is not WrongStackException)
+            {
+                // Such a command needs neither Pulumi nor the right to read the state.
+                return null;
+            }
+        }
+
+        /// <summary>Returns the cluster as an earlier run has provisioned it.</summary>
+        /// <exception cref="StageException">Nothing is provisioned yet, or the embedded AWS does not run.</exception>
+        public async Task<ProvisionedCluster> FindClusterAsync(CancellationToken cancellation)
+        {
+            await context.CheckLocalCloudAsync(cancellation);
+            var outputs = await context.Provisioning().ReadOutputsAsync(context.Settings, cancellation);
+            var cluster = new ProvisionedCluster(context, outputs);
+            if (context.HasRestartedLocalCloud) await RestartedNodes.AwaitAsync(cluster, cancellation);
+            return cluster;
+        }
+    }
+}

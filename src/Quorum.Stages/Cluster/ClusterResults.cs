@@ -1,0 +1,36 @@
+using Quorum.Pipeline;
+
+namespace Quorum.Cluster;
+
+/// <summary>Lets the commands of a run share the cluster.</summary>
+internal static class ClusterResults
+{
+    extension(RunResults results)
+    {
+        public ProvisionedInfra? Infra
+        {
+            get => results.Of<ProvisionedInfra>();
+            set => results.Keep(value);
+        }
+
+        /// <summary>The cluster that an earlier run has provisioned, once a command has read it.</summary>
+        public ProvisionedCluster? Found
+        {
+            get => results.Of<ProvisionedCluster>();
+            set => results.Keep(value);
+        }
+
+        /// <summary>The newest description of the cluster that this run has.</summary>
+        public ProvisionedCluster? Cluster => results.Of<ReshapedCluster>()?.Cluster ?? results.Infra?.Cluster ?? results.Found;
+    }
+
+    extension(CommandRun run)
+    {
+        /// <summary>Returns the cluster that this run has provisioned, or else the one that is there.</summary>
+        public async Task<ProvisionedCluster> ClusterAsync() =>
+            run.Results.Cluster ?? (run.Results.Found = await run.Context.FindClusterAsync(run.Cancellation));
+    }
+}
+
+/// <summary>The cluster without the slots that have left it in this run.</summary>
+internal sealed record ReshapedCluster(ProvisionedCluster Cluster);

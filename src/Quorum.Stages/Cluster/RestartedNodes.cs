@@ -1,0 +1,37 @@
+using Quorum.Foundation;
+using Quorum.Pipeline;
+using Quorum.Rollout;
+using Quorum.Secrets;
+
+namespace Quorum.Cluster;
+
+/// <summary>Waits for the nodes of an embedded AWS that has just been replaced by a newer one.</summary>
+internal static class RestartedNodes
+{
+    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan Poll = TimeSpan.FromSeconds(1);
+
+    public static async Task AwaitAsync(ProvisionedCluster cluster, CancellationToken cancellation)
+    {
+        if (!await cluster.HasFormedAsync(cancellation)) return;
+
+        var wait = new Wait("the nodes of the restarted embedded AWS", Limit, Poll, cluster.Context.Clock);
+        await wait.UntilAsync(() => ServesAsync(cluster, cancellation), cancellation);
+    }
+
+    private static async Task<bool> ServesAsync(ProvisionedCluster cluster, CancellationToken cancellation)
+    {
+        try
+        {
+            if (await cluster.WhyAwayAsync(ClusterUse.Smoke, cancellation) is not null) return false;
+
+            var client = await cluster.ClientAsync(ClusterUse.Smoke, cancellation);
+            return (await client.HealthAsync(cancellation)).Status is HealthStatus.Green or HealthStatus.Yellow;
+        }
+        catch (Exception) when (!cancellation.IsCancellationRequested)
+        {
+            // A starting node may answer with any error. The command reports those that last.
+            return false;
+        }
+    }
+}
