@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Text;
 using System.Text.RegularExpressions;
-using Quorum.Features.Roll;
+using Quorum.Cluster.Records;
 using Quorum.Pipeline;
 using Quorum.Testing.Machine;
 

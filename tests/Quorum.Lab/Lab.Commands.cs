@@ -3,13 +3,14 @@ using Amazon.Runtime;
 using Quorum.Build;
 using Quorum.Build.Engine;
 using Quorum.Build.Targets;
-using Quorum.Cluster;
-using Quorum.Commands;
 using Quorum.Foundation;
+using Quorum.Hosting;
 using Quorum.Input.Settings;
 using Quorum.Local;
 using Quorum.Pipeline;
 using Quorum.Reporting;
+using Quorum.Reports;
+using Quorum.Running;
 using Quorum.Settings;
 
 namespace Quorum.Testing;

@@ -1,6 +1,6 @@
-using Quorum.Commands.Recover;
 using Quorum.Foundation;
 using Quorum.Pipeline;
+using Quorum.Roll.Back;
 using Quorum.Settings;
 using Quorum.Smoke;
 

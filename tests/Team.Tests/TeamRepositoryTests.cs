@@ -38,7 +38,7 @@ public sealed class TeamRepositoryTests(Desk desk) : IClassFixture<Desk>, IAsync
         await WriteBooksAsync("search");
         await RollAsync("search");
 
-        desk.Edit("quorum/src/Quorum.Stages/Features/Images/EntryPoint/quorum-entrypoint.sh", text => $"{text}# the next version\n");
+        desk.Edit("quorum/src/Quorum.Stages/Images/EntryPoint/quorum-entrypoint.sh", text => $"{text}# the next version\n");
         desk.Edit("quorum/build.sh", text => $"{text}# the next version\n");
         var next = await PackAsync("1.0.1");
         desk.Edit("search/Directory.Build.props", text => text.Replace(first, next));

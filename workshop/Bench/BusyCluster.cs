@@ -1,9 +1,9 @@
 using Quorum.Clients.Elasticsearch;
-using Quorum.Features.Provisioning;
 using Quorum.Foundation;
 using Quorum.Rehearsal.Running;
 using Quorum.Rehearsal.Scenarios;
 using Quorum.Rollout;
+using Quorum.Stack.Graph;
 using Weather = Quorum.Rehearsal.Scenarios.Weather;
 
 namespace Quorum.Bench;

@@ -1,7 +1,6 @@
 using Quorum.Build.Engine;
-using Quorum.Cluster;
-using Quorum.Commands;
 using Quorum.Foundation;
+using Quorum.Running;
 using Quorum.Testing;
 using Quorum.Workshop.Testing;
 using Serilog;

@@ -1,6 +1,6 @@
 using System.IO.Enumeration;
-using Quorum.Features.Declarations.Known;
-using Quorum.Features.Images.Config;
+using Quorum.Declarations.Known;
+using Quorum.Images.Config;
 using Quorum.Models.Elasticsearch;
 
 namespace Quorum.LocalCloud.Elasticsearch;

@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using Quorum.Features.Images.Config;
+using Quorum.Images.Config;
 using Quorum.Models.Ecs;
 using Quorum.Models.Elasticsearch;
 using YamlDotNet.Core;

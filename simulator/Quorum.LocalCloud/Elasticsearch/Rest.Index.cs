@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.IO.Enumeration;
 using System.Text.Json.Nodes;
-using Quorum.Features.Declarations.Known;
-using Quorum.Features.Images.Config;
+using Quorum.Declarations.Known;
+using Quorum.Images.Config;
 using Quorum.Models.Elasticsearch;
 
 namespace Quorum.LocalCloud.Elasticsearch;

@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
-using Quorum.Features.Declarations.Known;
+using Quorum.Declarations.Known;
 using Quorum.LocalCloud.Foundation;
 using Quorum.Models.Elasticsearch;
 

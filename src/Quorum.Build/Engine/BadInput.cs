@@ -1,8 +1,10 @@
 using Nuke.Common.Execution;
-using Quorum.Commands;
 using Quorum.Foundation;
+using Quorum.Hosting;
 using Quorum.Pipeline;
 using Quorum.Reporting;
+using Quorum.Reports;
+using Quorum.Running;
 using Quorum.Settings;
 
 namespace Quorum.Build.Engine;

@@ -1,8 +1,9 @@
 using System.Runtime.InteropServices;
 using Quorum.Build.Targets;
-using Quorum.Commands;
 using Quorum.Foundation;
+using Quorum.Hosting;
 using Quorum.Reporting;
+using Quorum.Running;
 using Quorum.Settings;
 using Spectre.Console;
 

@@ -1,14 +1,14 @@
 using Nuke.Common;
 using Nuke.Common.Execution;
 using Quorum.Build.Targets;
-using Quorum.Commands.Reporting;
-using Quorum.Commands.Repository;
 using Quorum.Foundation;
 using Quorum.Input.Settings;
 using Quorum.Local;
 using Quorum.Pipeline;
 using Quorum.Provisioning;
+using Quorum.Running.Display;
 using Quorum.Settings;
+using Quorum.Updates;
 
 namespace Quorum.Build.Engine;
 

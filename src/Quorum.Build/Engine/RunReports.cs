@@ -1,9 +1,8 @@
 using Quorum.Clients.Git;
-using Quorum.Cluster;
-using Quorum.Commands;
-using Quorum.Commands.Reporting;
 using Quorum.Foundation;
 using Quorum.Reporting;
+using Quorum.Reports;
+using Quorum.Running;
 using Quorum.Settings;
 using Quorum.Smoke;
 using Quorum.Verification;

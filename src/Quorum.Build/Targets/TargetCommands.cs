@@ -1,12 +1,28 @@
-using Quorum.Commands;
-using Quorum.Commands.Deploy;
-using Quorum.Commands.Inspect;
-using Quorum.Commands.Local;
-using Quorum.Commands.Moving;
-using Quorum.Commands.Operate;
-using Quorum.Commands.Recover;
-using Quorum.Commands.Repository;
+using Quorum.Alarms;
+using Quorum.Certificates;
+using Quorum.Declarations;
+using Quorum.Deploy;
+using Quorum.Deploy.Planning;
+using Quorum.Destroying;
+using Quorum.Drills;
+using Quorum.Images;
+using Quorum.Inspection;
+using Quorum.Kibana;
+using Quorum.Local;
+using Quorum.Logins;
+using Quorum.Moving;
+using Quorum.Restore;
+using Quorum.Roll;
+using Quorum.Roll.Back;
+using Quorum.Rotation;
+using Quorum.Running;
+using Quorum.Secrets;
 using Quorum.Settings;
+using Quorum.Smoke;
+using Quorum.Snapshots;
+using Quorum.Status;
+using Quorum.Updates;
+using Quorum.Verification;
 
 namespace Quorum.Build.Targets;
 

@@ -1,9 +1,11 @@
-using Quorum.Features.Stacks;
+using Quorum.Cluster.Deployments;
+using Quorum.Cluster.Records;
 using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Provisioning;
 using Quorum.Roll;
 using Quorum.Settings;
+using Quorum.Stack;
 
 namespace Quorum.Cluster;
 

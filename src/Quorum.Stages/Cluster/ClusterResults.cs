@@ -1,4 +1,5 @@
 using Quorum.Pipeline;
+using Quorum.Running;
 
 namespace Quorum.Cluster;
 

@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
 using Quorum.Cluster;
+using Quorum.Cluster.Security;
+using Quorum.Cluster.Slots;
 using Quorum.Elasticsearch;
-using Quorum.Features.Roll;
-using Quorum.Features.Spot;
 using Quorum.Logs;
 using Quorum.Provisioning;
 using Quorum.Roll;

@@ -1,8 +1,8 @@
 using System.ComponentModel;
 using Quorum.Applications;
-using Quorum.Commands;
-using Quorum.Commands.Operate;
 using Quorum.Foundation;
+using Quorum.Hosting;
+using Quorum.Logins;
 
 namespace Quorum.Pipeline;
 

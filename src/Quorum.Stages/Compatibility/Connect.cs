@@ -1,7 +1,7 @@
 using System.ComponentModel;
-using Quorum.Commands;
-using Quorum.Commands.Inspect;
 using Quorum.Foundation;
+using Quorum.Hosting;
+using Quorum.Inspection;
 
 namespace Quorum.Pipeline;
 

@@ -1,5 +1,5 @@
 using System.ComponentModel;
-using Quorum.Commands.Inspect;
+using Quorum.Inspection;
 
 namespace Quorum.Pipeline;
 

@@ -1,9 +1,11 @@
 using System.ComponentModel;
-using Quorum.Commands;
-using Quorum.Commands.Deploy;
-using Quorum.Commands.Local;
+using Quorum.Deploy;
 using Quorum.Foundation;
+using Quorum.Hosting;
+using Quorum.Local;
+using Quorum.Running;
 using Quorum.Settings;
+using Quorum.Smoke;
 
 namespace Quorum.Pipeline;
 

@@ -1,9 +1,10 @@
 using System.ComponentModel;
-using Quorum.Cluster;
-using Quorum.Commands;
-using Quorum.Commands.Operate;
+using Quorum.Destroying;
 using Quorum.Foundation;
+using Quorum.Hosting;
 using Quorum.Provisioning;
+using Quorum.Running;
+using Quorum.Stack;
 
 namespace Quorum.Pipeline;
 

@@ -1,8 +1,7 @@
 using System.ComponentModel;
-using Quorum.Commands;
-using Quorum.Commands.Operate;
 using Quorum.Drills;
 using Quorum.Foundation;
+using Quorum.Hosting;
 
 namespace Quorum.Pipeline;
 

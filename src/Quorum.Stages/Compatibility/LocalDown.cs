@@ -1,7 +1,7 @@
 using System.ComponentModel;
-using Quorum.Commands;
-using Quorum.Commands.Local;
 using Quorum.Foundation;
+using Quorum.Hosting;
+using Quorum.Local;
 using Quorum.Settings;
 
 namespace Quorum.Pipeline;

@@ -1,7 +1,7 @@
 using System.ComponentModel;
-using Quorum.Commands;
-using Quorum.Commands.Repository;
 using Quorum.Foundation;
+using Quorum.Hosting;
+using Quorum.Updates;
 
 namespace Quorum.Pipeline;
 

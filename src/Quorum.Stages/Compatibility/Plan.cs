@@ -1,5 +1,5 @@
 using System.ComponentModel;
-using Quorum.Commands.Deploy;
+using Quorum.Deploy.Planning;
 
 namespace Quorum.Pipeline;
 

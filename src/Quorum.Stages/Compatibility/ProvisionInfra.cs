@@ -1,8 +1,8 @@
 using System.ComponentModel;
 using Quorum.Cluster;
-using Quorum.Commands;
-using Quorum.Commands.Deploy;
+using Quorum.Deploy;
 using Quorum.Foundation;
+using Quorum.Hosting;
 using Quorum.Provisioning;
 
 namespace Quorum.Pipeline;

@@ -1,8 +1,7 @@
 using System.ComponentModel;
-using Quorum.Cluster;
-using Quorum.Commands;
-using Quorum.Commands.Deploy;
+using Quorum.Deploy;
 using Quorum.Foundation;
+using Quorum.Hosting;
 using Quorum.Images;
 using Quorum.Registry;
 

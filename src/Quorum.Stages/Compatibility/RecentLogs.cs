@@ -1,6 +1,6 @@
 using System.ComponentModel;
-using Quorum.Commands;
-using Quorum.Commands.Inspect;
+using Quorum.Hosting;
+using Quorum.Inspection;
 
 namespace Quorum.Pipeline;
 

@@ -1,10 +1,10 @@
 using System.ComponentModel;
-using Quorum.Commands;
-using Quorum.Commands.Recover;
 using Quorum.Elasticsearch;
-using Quorum.Features.Snapshots.Restore;
 using Quorum.Foundation;
+using Quorum.Hosting;
+using Quorum.Restore;
 using Quorum.Snapshots;
+using Quorum.Snapshots.Restore;
 
 namespace Quorum.Pipeline;
 

@@ -1,7 +1,7 @@
 using System.ComponentModel;
-using Quorum.Commands;
-using Quorum.Commands.Recover;
 using Quorum.Foundation;
+using Quorum.Hosting;
+using Quorum.Roll.Back;
 
 namespace Quorum.Pipeline;
 

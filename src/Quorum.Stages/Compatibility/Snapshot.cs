@@ -1,7 +1,7 @@
 using System.ComponentModel;
-using Quorum.Commands;
-using Quorum.Commands.Operate;
 using Quorum.Foundation;
+using Quorum.Hosting;
+using Quorum.Snapshots;
 
 namespace Quorum.Pipeline;
 

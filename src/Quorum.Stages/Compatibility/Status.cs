@@ -1,6 +1,6 @@
 using System.ComponentModel;
-using Quorum.Commands;
-using Quorum.Commands.Inspect;
+using Quorum.Hosting;
+using Quorum.Status;
 using Spectre.Console;
 
 namespace Quorum.Pipeline;

@@ -1,7 +1,6 @@
 using System.ComponentModel;
-using Quorum.Commands;
-using Quorum.Commands.Inspect;
 using Quorum.Foundation;
+using Quorum.Hosting;
 using Quorum.Verification;
 
 namespace Quorum.Pipeline;

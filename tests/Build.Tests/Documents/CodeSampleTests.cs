@@ -58,7 +58,7 @@ public sealed partial class CodeSampleTests
         var samples = SamplesOf(new Page(Command));
         var component = $$"""
             using Nuke.Common;
-            using Quorum.Commands.Operate;
+            using Quorum.Roll;
 
             public abstract class NextQuorumBuild : Quorum.Build.QuorumBuild
             {

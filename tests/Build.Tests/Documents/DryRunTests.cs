@@ -1,7 +1,7 @@
 using System.Text.Json;
 using Build.Tests.BadInput;
 using Quorum.Build.Targets;
-using Quorum.Commands;
+using Quorum.Running;
 
 namespace Build.Tests.Documents;
 

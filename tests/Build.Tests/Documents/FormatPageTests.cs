@@ -2,13 +2,13 @@ using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using System.Text.RegularExpressions;
 using Quorum.Clients.Changes;
-using Quorum.Cluster.History;
-using Quorum.Features.Snapshots.Mending;
-using Quorum.Features.Snapshots.Restore;
-using Quorum.Features.Stacks;
-using Quorum.Features.UnderWay;
+using Quorum.Cluster.Deployments;
 using Quorum.Roll;
+using Quorum.Running.Unfinished;
 using Quorum.Smoke;
+using Quorum.Snapshots.Repair;
+using Quorum.Snapshots.Restore;
+using Quorum.Stack;
 
 namespace Build.Tests.Documents;
 

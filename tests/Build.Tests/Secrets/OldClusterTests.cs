@@ -1,6 +1,6 @@
 using System.Text;
-using Quorum.Features.Moving;
 using Quorum.Foundation;
+using Quorum.Moving;
 
 namespace Build.Tests.Secrets;
 

@@ -2,7 +2,7 @@ using System.Formats.Tar;
 using System.IO.Compression;
 using System.Text.Json.Nodes;
 using Build.Tests.Documents;
-using Quorum.Cluster;
+using Quorum.Certificates;
 using Quorum.Rollout;
 
 namespace Build.Tests.Workflows;

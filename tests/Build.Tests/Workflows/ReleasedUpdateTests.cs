@@ -1,9 +1,9 @@
 using System.Formats.Tar;
 using System.IO.Compression;
 using System.Text.RegularExpressions;
-using Quorum.Commands.Documentation;
-using Quorum.Commands.Repository;
+using Quorum.Documentation;
 using Quorum.Foundation;
+using Quorum.Updates;
 using Quorum.Workshop.Packing;
 
 namespace Build.Tests.Workflows;

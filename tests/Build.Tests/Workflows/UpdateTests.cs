@@ -1,5 +1,5 @@
-using Quorum.Commands.Repository;
 using Quorum.Foundation;
+using Quorum.Updates;
 using Quorum.Workshop.Packing;
 
 namespace Build.Tests.Workflows;

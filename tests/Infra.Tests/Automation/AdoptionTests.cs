@@ -1,11 +1,11 @@
 using System.Net;
 using System.Text.Json;
-using Quorum.Features.Provisioning;
-using Quorum.Features.Stacks;
-using Quorum.Features.Stacks.Engines;
-using Quorum.Features.Stacks.Finding;
 using Quorum.Foundation;
 using Quorum.Provisioning;
+using Quorum.Stack;
+using Quorum.Stack.Engines;
+using Quorum.Stack.Finding;
+using Quorum.Stack.Graph;
 
 namespace Infra.Tests.Automation;
 

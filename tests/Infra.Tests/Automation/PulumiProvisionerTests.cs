@@ -2,10 +2,10 @@ using System.Diagnostics;
 using System.Net;
 using System.Runtime.Versioning;
 using Quorum.Clients.Local;
-using Quorum.Features.Stacks;
 using Quorum.Foundation;
 using Quorum.Provisioning;
 using Quorum.Settings;
+using Quorum.Stack;
 
 namespace Infra.Tests.Automation;
 

@@ -6,11 +6,11 @@ using Amazon.ECS;
 using Amazon.ECS.Model;
 using Amazon.SimpleSystemsManagement;
 using Amazon.SimpleSystemsManagement.Model;
-using Quorum.Features.Stacks;
 using Quorum.Foundation;
 using Quorum.Provisioning;
 using Quorum.Settings;
-using Quorum.Tests.Access;
+using Quorum.Stack;
+using Quorum.Tests.Clients.Access;
 using Task = System.Threading.Tasks.Task;
 
 namespace Infra.Tests.Automation;

@@ -1,8 +1,8 @@
 using System.Runtime.Versioning;
-using Quorum.Features.Stacks;
 using Quorum.Foundation;
 using Quorum.Provisioning;
 using Quorum.Settings;
+using Quorum.Stack;
 using static Infra.Tests.Automation.Recorded;
 
 namespace Infra.Tests.Automation;

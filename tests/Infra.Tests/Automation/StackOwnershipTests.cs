@@ -7,11 +7,11 @@ using Amazon.ECS.Model;
 using Amazon.SimpleSystemsManagement;
 using Amazon.SimpleSystemsManagement.Model;
 using Quorum.Clients.Local;
-using Quorum.Features.Stacks;
-using Quorum.Features.Stacks.Engines;
 using Quorum.Foundation;
 using Quorum.Provisioning;
-using Quorum.Tests.Access;
+using Quorum.Stack;
+using Quorum.Stack.Engines;
+using Quorum.Tests.Clients.Access;
 using Task = System.Threading.Tasks.Task;
 
 namespace Infra.Tests.Automation;

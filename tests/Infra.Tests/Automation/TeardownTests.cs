@@ -1,6 +1,6 @@
 using System.Runtime.Versioning;
-using Quorum.Features.Stacks;
 using Quorum.Foundation;
+using Quorum.Stack;
 
 namespace Infra.Tests.Automation;
 

@@ -4,12 +4,12 @@ using Pulumi;
 using Pulumi.Automation;
 using Pulumi.Aws.Ebs;
 using Pulumi.Aws.Ec2;
-using Quorum.Features.Stacks.Engines;
 using Quorum.Infra;
 using Quorum.Infra.Components;
 using Quorum.Provisioning;
 using Quorum.Provisioning.Pinning;
 using Quorum.Provisioning.Policies;
+using Quorum.Stack.Engines;
 
 namespace Infra.Tests.Company;
 

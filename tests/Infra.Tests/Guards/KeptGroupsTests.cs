@@ -1,5 +1,5 @@
-using Quorum.Features.Provisioning;
 using Quorum.Infra.Config;
+using Quorum.Stack.Graph;
 
 namespace Infra.Tests.Guards;
 

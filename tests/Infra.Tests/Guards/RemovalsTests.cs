@@ -1,9 +1,9 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Quorum.Commands.Deploy.Consent;
-using Quorum.Features.Provisioning;
+using Quorum.History;
 using Quorum.Infra;
 using Quorum.Provisioning;
+using Quorum.Stack.Graph;
 
 namespace Infra.Tests.Guards;
 

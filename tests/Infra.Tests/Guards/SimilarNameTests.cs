@@ -1,7 +1,7 @@
 using Pulumi.Automation;
-using Quorum.Features.Provisioning;
-using Quorum.Features.Stacks.Finding;
 using Quorum.Provisioning;
+using Quorum.Stack.Finding;
+using Quorum.Stack.Graph;
 
 namespace Infra.Tests.Guards;
 

@@ -1,11 +1,11 @@
 using Amazon.EC2;
 using Amazon.EC2.Model;
-using Quorum.Features.Provisioning;
-using Quorum.Features.Stacks;
 using Quorum.Foundation;
 using Quorum.Provisioning;
 using Quorum.Settings;
-using Quorum.Tests.Access;
+using Quorum.Stack;
+using Quorum.Stack.Graph;
+using Quorum.Tests.Clients.Access;
 
 namespace Infra.Tests.Guards;
 

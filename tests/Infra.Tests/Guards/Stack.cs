@@ -1,6 +1,6 @@
 using System.Text.Json;
-using Quorum.Features.Stacks.Engines;
 using Quorum.Provisioning;
+using Quorum.Stack.Engines;
 
 namespace Infra.Tests.Guards;
 

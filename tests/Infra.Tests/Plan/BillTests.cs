@@ -1,7 +1,7 @@
 using Quorum.Clients.Pricing;
-using Quorum.Features.Provisioning.Plan;
 using Quorum.Infra;
 using Quorum.Provisioning.Plan;
+using Quorum.Stack.Costs;
 
 namespace Infra.Tests.Plan;
 

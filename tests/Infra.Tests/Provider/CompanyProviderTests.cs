@@ -4,10 +4,10 @@ using Amazon.ECS;
 using Amazon.KeyManagementService;
 using Amazon.Runtime;
 using Quorum.Clients.Aws;
-using Quorum.Features.Stacks.Company;
-using Quorum.Features.Stacks.Engines;
 using Quorum.Foundation;
 using Quorum.Infra;
+using Quorum.Stack.Company;
+using Quorum.Stack.Engines;
 
 namespace Infra.Tests.Provider;
 

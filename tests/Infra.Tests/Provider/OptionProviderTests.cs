@@ -1,7 +1,6 @@
 using Quorum.Clients.Aws;
-using Quorum.Clients.Aws.Scaling;
-using Quorum.Features.Stacks.Engines;
 using Quorum.Infra;
+using Quorum.Stack.Engines;
 
 namespace Infra.Tests.Provider;
 

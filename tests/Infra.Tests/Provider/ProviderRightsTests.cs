@@ -1,8 +1,8 @@
 using Infra.Tests.Policies;
-using Quorum.Features.Stacks.Engines;
 using Quorum.Infra;
 using Quorum.LocalCloud.Iam;
 using Quorum.Provisioning;
+using Quorum.Stack.Engines;
 
 namespace Infra.Tests.Provider;
 

@@ -2,8 +2,8 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using Quorum.Features.Stacks.Engines;
 using Quorum.Provisioning;
+using Quorum.Stack.Engines;
 
 namespace Infra.Tests.Provider;
 

@@ -1,10 +1,10 @@
 using Amazon.EC2;
 using Amazon.Runtime;
-using Quorum.Features.Provisioning;
-using Quorum.Features.Stacks.Balancer;
 using Quorum.Infra;
 using Quorum.Infra.Config;
 using Quorum.Provisioning;
+using Quorum.Stack.Balancer;
+using Quorum.Stack.Graph;
 
 namespace Infra.Tests.Provider;
 

@@ -1,8 +1,8 @@
 using Pulumi.Automation;
-using Quorum.Features.Provisioning;
-using Quorum.Features.Stacks;
 using Quorum.Foundation;
 using Quorum.Provisioning;
+using Quorum.Stack;
+using Quorum.Stack.Graph;
 
 namespace Infra.Tests.Provisioning;
 

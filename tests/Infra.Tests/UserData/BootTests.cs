@@ -1,5 +1,5 @@
 using System.Security.Cryptography;
-using Quorum.Cluster;
+using Quorum.Status;
 
 namespace Infra.Tests.UserDataScript;
 

@@ -4,12 +4,9 @@ using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
-using Quorum.Cluster;
-using Quorum.Commands;
-using Quorum.Commands.Deploy;
-using Quorum.Commands.Inspect;
-using Quorum.Features.Room;
+using Quorum.Capacity;
 using Quorum.Foundation;
+using Quorum.Hosting;
 using Quorum.LocalCloud.CloudWatch;
 using Quorum.LocalCloud.Elasticsearch;
 using Quorum.LocalCloud.Foundation;
@@ -18,7 +15,10 @@ using Quorum.LocalCloud.Resources;
 using Quorum.LocalCloud.Tests.Host;
 using Quorum.Pipeline;
 using Quorum.Reporting;
+using Quorum.Running;
 using Quorum.Settings;
+using Quorum.Smoke;
+using Quorum.Status;
 
 namespace Quorum.LocalCloud.Tests.CloudWatch;
 

@@ -1,8 +1,8 @@
 using Quorum.Elasticsearch;
-using Quorum.Features.Snapshots.Restore;
 using Quorum.Foundation;
 using Quorum.Smoke;
 using Quorum.Snapshots;
+using Quorum.Snapshots.Restore;
 
 namespace Quorum.LocalCloud.Tests.Elasticsearch;
 

@@ -1,10 +1,10 @@
 using System.Collections.Concurrent;
 using System.Text.Json.Nodes;
 using Quorum.Elasticsearch;
-using Quorum.Features.Snapshots.Restore;
 using Quorum.Foundation;
 using Quorum.LocalCloud.Tests.Elasticsearch;
 using Quorum.Snapshots;
+using Quorum.Snapshots.Restore;
 
 namespace Quorum.LocalCloud.Tests.Specification;
 

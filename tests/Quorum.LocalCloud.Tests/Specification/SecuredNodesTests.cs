@@ -1,5 +1,5 @@
+using Quorum.Cluster.Slots;
 using Quorum.Elasticsearch;
-using Quorum.Features.Roll;
 using Quorum.Roll;
 using Quorum.Rollout;
 using Quorum.Secrets;

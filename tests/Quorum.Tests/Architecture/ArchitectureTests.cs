@@ -4,7 +4,12 @@ namespace Quorum.Tests.Architecture;
 public sealed class ArchitectureTests
 {
     /// <summary>The top folders of Quorum.Stages. Each may use only those before it.</summary>
-    internal static readonly string[] Layers = ["Input", "Clients", "Features", "Cluster", "Commands", "Compatibility"];
+    internal static readonly string[] Layers =
+    [
+        "Input", "Clients", "Running", "Stack", "Cluster", "Images", "Logins", "Inspection", "Alarms", "Snapshots", "Kibana",
+        "Declarations", "Local", "Secrets", "Certificates", "History", "Capacity", "Moving", "Status", "Verification", "Roll", "Smoke",
+        "Rotation", "Restore", "Drills", "Destroying", "Documentation", "Updates", "Deploy", "Reports", "Hosting", "Compatibility",
+    ];
 
     private const int UsesShown = 4;
 
@@ -49,6 +54,7 @@ public sealed class ArchitectureTests
 
         Assert.Equal(Layers.Order(), folders.Distinct().Order());
         Assert.Equal("", string.Join('\n', upwards));
+        Assert.Empty(compiled.CallersOfForwarders);
 
         static int LayerOf(string folder) => Array.IndexOf(Layers, folder.Split('/')[0]);
     }

@@ -4,7 +4,7 @@ using Quorum.Tests.Images;
 namespace Quorum.Tests.Architecture;
 
 /// <summary>A type as a source file declares it.</summary>
-/// <param name="Folder">The file's folder below the project, e.g. <c>Features/Images</c>. It is empty at the top.</param>
+/// <param name="Folder">The file's folder below the project, e.g. <c>Images</c>. It is empty at the top.</param>
 internal sealed record DeclaredType(string Namespace, string Name, string Folder, bool IsPublic)
 {
     public string FullName => $"{Namespace}.{Name}";

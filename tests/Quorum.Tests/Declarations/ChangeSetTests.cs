@@ -1,4 +1,4 @@
-using Quorum.Features.Declarations;
+using Quorum.Declarations;
 
 namespace Quorum.Tests.Declarations;
 

@@ -1,5 +1,5 @@
 using System.Globalization;
-using Quorum.Features.Declarations.Known;
+using Quorum.Declarations.Known;
 
 namespace Quorum.Tests.Declarations;
 

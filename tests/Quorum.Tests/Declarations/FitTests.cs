@@ -1,6 +1,6 @@
-using Quorum.Cluster.Declarations;
+using Quorum.Declarations;
+using Quorum.Declarations.Deploying;
 using Quorum.Elasticsearch;
-using Quorum.Features.Declarations;
 using Quorum.Foundation;
 using Quorum.Tests.Images;
 

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
-using Quorum.Features.Declarations;
-using Quorum.Features.Declarations.Simulation;
+using Quorum.Declarations;
+using Quorum.Declarations.Simulation;
 using Quorum.Foundation;
 using Quorum.Input.Text;
 using Quorum.Rollout;

@@ -1,5 +1,5 @@
-using Quorum.Features.Declarations;
-using Quorum.Features.Declarations.Known;
+using Quorum.Declarations;
+using Quorum.Declarations.Known;
 using Quorum.Foundation;
 using Quorum.Input.Text;
 using Quorum.Tests.Images;

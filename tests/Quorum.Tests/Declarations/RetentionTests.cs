@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Quorum.Features.Declarations;
+using Quorum.Declarations;
 
 namespace Quorum.Tests.Declarations;
 

@@ -1,8 +1,8 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Quorum.Features.Declarations;
-using Quorum.Features.Images.Config;
+using Quorum.Declarations;
 using Quorum.Foundation;
+using Quorum.Images.Config;
 using Quorum.Input.Settings;
 using Quorum.Input.Text;
 

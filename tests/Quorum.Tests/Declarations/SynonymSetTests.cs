@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
+using Quorum.Declarations;
+using Quorum.Declarations.Known;
 using Quorum.Elasticsearch;
-using Quorum.Features.Declarations;
-using Quorum.Features.Declarations.Known;
 using Quorum.Foundation;
 
 namespace Quorum.Tests.Declarations;

@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Quorum.Features.Renewal;
-using Quorum.Features.Secrets.Certificates;
+using Quorum.Certificates;
+using Quorum.Cluster.Security;
 using Quorum.Secrets;
 using Quorum.Tests.Smoke;
 

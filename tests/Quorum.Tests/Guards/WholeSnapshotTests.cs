@@ -1,5 +1,5 @@
 using Quorum.Elasticsearch;
-using Quorum.Features.Snapshots.Choice;
+using Quorum.Snapshots.Choice;
 
 namespace Quorum.Tests.Guards;
 

@@ -1,7 +1,6 @@
 using System.Net;
 using System.Security.Cryptography;
 using System.Text;
-using Quorum.Features.Images;
 using Quorum.Foundation;
 using Quorum.Images;
 using Quorum.Tests.Smoke;

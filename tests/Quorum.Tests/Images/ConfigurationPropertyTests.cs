@@ -1,7 +1,7 @@
 using System.Text;
 using CsCheck;
-using Quorum.Features.Images.Config;
 using Quorum.Foundation;
+using Quorum.Images.Config;
 using Quorum.Input.Text;
 using static Quorum.Tests.Images.TeamFolder;
 

@@ -2,7 +2,6 @@ using System.Buffers.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using Quorum.Features.Images.Logins;
 using Quorum.Foundation;
 using Quorum.Images;
 

@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using Quorum.Features.Secrets.Certificates;
+using Quorum.Certificates;
 using Quorum.Images;
 
 namespace Quorum.Tests.Images;

@@ -1,7 +1,7 @@
 using System.Formats.Tar;
 using System.IO.Compression;
 using System.Text;
-using Quorum.Commands.Deploy;
+using Quorum.Deploy;
 using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Reporting;

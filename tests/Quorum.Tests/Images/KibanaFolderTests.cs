@@ -1,7 +1,7 @@
 using System.Text;
-using Quorum.Features.Kibana;
 using Quorum.Foundation;
 using Quorum.Images;
+using Quorum.Images.Kibana;
 
 namespace Quorum.Tests.Images;
 

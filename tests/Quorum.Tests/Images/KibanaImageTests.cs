@@ -1,9 +1,9 @@
 using System.Diagnostics;
 using System.Text;
 using CsCheck;
-using Quorum.Features.Kibana;
 using Quorum.Foundation;
 using Quorum.Images;
+using Quorum.Images.Kibana;
 using Quorum.Settings;
 using YamlDotNet.Serialization;
 

@@ -2,7 +2,6 @@ using System.Buffers;
 using System.Text;
 using System.Text.Unicode;
 using CsCheck;
-using Quorum.Features.Images;
 using Quorum.Foundation;
 using Quorum.Images;
 using Quorum.Input.Text;

@@ -1,4 +1,4 @@
-using Quorum.Features.Images.Config;
+using Quorum.Images.Config;
 
 namespace Quorum.Tests.Images;
 

@@ -1,6 +1,5 @@
 using System.Formats.Tar;
 using System.Text;
-using Quorum.Cluster;
 using Quorum.Foundation;
 using Quorum.Images;
 using Quorum.Settings;

@@ -1,4 +1,4 @@
-using Quorum.Commands.Local;
+using Quorum.Local;
 using Quorum.Settings;
 using Quorum.Tests.Images;
 

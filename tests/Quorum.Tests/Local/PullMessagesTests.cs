@@ -1,7 +1,7 @@
 using CsCheck;
 using Docker.DotNet.Models;
-using Quorum.Commands.Local;
 using Quorum.Foundation;
+using Quorum.Local;
 using Quorum.Tests.Images;
 
 namespace Quorum.Tests.Local;

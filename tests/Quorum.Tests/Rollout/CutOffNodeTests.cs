@@ -1,6 +1,6 @@
 using System.Net;
+using Quorum.Cluster.Slots;
 using Quorum.Elasticsearch;
-using Quorum.Features.Roll;
 using Quorum.Roll;
 
 namespace Quorum.Tests.Rollout;

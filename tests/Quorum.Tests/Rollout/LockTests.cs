@@ -3,9 +3,9 @@ using System.Text.Json;
 using Amazon.SimpleSystemsManagement;
 using Amazon.SimpleSystemsManagement.Model;
 using Quorum.Clients.Local;
-using Quorum.Features.Roll;
+using Quorum.Cluster.Records;
 using Quorum.Rollout;
-using Quorum.Tests.Access;
+using Quorum.Tests.Clients.Access;
 
 namespace Quorum.Tests.Rollout;
 

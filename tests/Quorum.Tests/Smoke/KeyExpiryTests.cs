@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 using Quorum.Clients.Elasticsearch;
-using Quorum.Features.Secrets;
+using Quorum.Logins;
 using Quorum.Secrets;
 
 namespace Quorum.Tests.Smoke;

@@ -1,7 +1,7 @@
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Smoke;
-using Quorum.Tests.Elasticsearch;
+using Quorum.Tests.Clients.Elasticsearch;
 
 namespace Quorum.Tests.Smoke;
 

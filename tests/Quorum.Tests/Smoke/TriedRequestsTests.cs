@@ -1,7 +1,7 @@
 using System.Net;
 using Quorum.Elasticsearch;
-using Quorum.Features.Smoke;
 using Quorum.Foundation;
+using Quorum.Roll.Proof;
 
 namespace Quorum.Tests.Smoke;
 

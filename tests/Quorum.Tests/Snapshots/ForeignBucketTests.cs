@@ -1,6 +1,6 @@
 using System.Net;
-using Quorum.Clients.Aws.Buckets;
-using Quorum.Features.Verification;
+using Quorum.Clients.Aws;
+using Quorum.Verification;
 
 namespace Quorum.Tests.Snapshots;
 

@@ -2,10 +2,10 @@ using System.Net;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Quorum.Elasticsearch;
-using Quorum.Features.Snapshots.Mending;
 using Quorum.Foundation;
 using Quorum.Snapshots;
-using Quorum.Tests.Secrets;
+using Quorum.Snapshots.Repair;
+using Quorum.Tests.Certificates;
 
 namespace Quorum.Tests.Snapshots;
 

@@ -1,8 +1,8 @@
 using System.Text.Json;
 using Quorum.Elasticsearch;
-using Quorum.Features.Snapshots.Restore;
 using Quorum.Foundation;
 using Quorum.Snapshots;
+using Quorum.Snapshots.Restore;
 using Quorum.Tests.Smoke;
 
 namespace Quorum.Tests.Snapshots;

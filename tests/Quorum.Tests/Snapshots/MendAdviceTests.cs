@@ -1,7 +1,7 @@
-using Quorum.Commands.Recover;
-using Quorum.Features.Smoke.Diagnosis;
-using Quorum.Features.UnderWay;
+using Quorum.Restore;
 using Quorum.Rollout;
+using Quorum.Running.Unfinished;
+using Quorum.Status;
 
 namespace Quorum.Tests.Snapshots;
 

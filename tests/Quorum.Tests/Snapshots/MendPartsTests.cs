@@ -4,8 +4,8 @@ using System.Text.Json.Nodes;
 using CsCheck;
 using Quorum.Clients.Elasticsearch;
 using Quorum.Elasticsearch;
-using Quorum.Features.Snapshots.Mending;
-using Quorum.Features.Snapshots.Restore;
+using Quorum.Snapshots.Repair;
+using Quorum.Snapshots.Restore;
 
 namespace Quorum.Tests.Snapshots;
 

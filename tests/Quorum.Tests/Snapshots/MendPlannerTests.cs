@@ -1,9 +1,9 @@
 using System.Text.Json;
 using Quorum.Elasticsearch;
-using Quorum.Features.Snapshots.Mending;
-using Quorum.Features.Snapshots.Restore;
 using Quorum.Foundation;
 using Quorum.Snapshots;
+using Quorum.Snapshots.Repair;
+using Quorum.Snapshots.Restore;
 
 namespace Quorum.Tests.Snapshots;
 

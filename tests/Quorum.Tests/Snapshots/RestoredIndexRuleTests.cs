@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using CsCheck;
 using Quorum.Elasticsearch;
-using Quorum.Features.Snapshots.Choice;
+using Quorum.Snapshots.Choice;
 
 namespace Quorum.Tests.Snapshots;
 

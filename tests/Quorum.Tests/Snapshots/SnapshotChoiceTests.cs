@@ -1,9 +1,9 @@
 using System.Globalization;
 using Quorum.Elasticsearch;
-using Quorum.Features.Snapshots.Choice;
 using Quorum.Foundation;
 using Quorum.Rollout;
 using Quorum.Snapshots;
+using Quorum.Snapshots.Choice;
 
 namespace Quorum.Tests.Snapshots;
 

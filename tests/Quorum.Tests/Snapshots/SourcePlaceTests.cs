@@ -1,4 +1,4 @@
-using Quorum.Features.Snapshots.Restore;
+using Quorum.Snapshots.Restore;
 
 namespace Quorum.Tests.Snapshots;
 

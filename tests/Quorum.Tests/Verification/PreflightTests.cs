@@ -1,7 +1,7 @@
 using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Smoke;
-using Quorum.Tests.Rollout;
+using Quorum.Tests.Cluster;
 using Quorum.Verification;
 
 namespace Quorum.Tests.Verification;

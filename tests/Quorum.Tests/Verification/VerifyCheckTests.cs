@@ -1,7 +1,7 @@
-using Quorum.Features.Alarms;
-using Quorum.Features.Stacks.Company;
+using Quorum.Alarms;
 using Quorum.Foundation;
 using Quorum.Smoke;
+using Quorum.Stack.Company;
 using Quorum.Verification;
 
 namespace Quorum.Tests.Verification;

@@ -3,11 +3,11 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Infra.Tests;
 using Quorum.Aws;
-using Quorum.Features.Stacks.Engines;
 using Quorum.Foundation;
 using Quorum.Infra;
 using Quorum.Provisioning;
 using Quorum.Settings;
+using Quorum.Stack.Engines;
 
 namespace Quorum.PulumiDouble;
 

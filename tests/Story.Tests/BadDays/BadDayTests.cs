@@ -1,4 +1,4 @@
-using Quorum.Stories.Backups;
+using Quorum.Stories.Snapshots;
 
 namespace Quorum.Stories.BadDays;
 

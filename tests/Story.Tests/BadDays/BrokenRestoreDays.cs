@@ -36,7 +36,7 @@ internal static class BrokenRestoreDays
             await lab.SendAsync("DELETE", $"/{Notes}");
         })
         {
-            Begins = Restore,
+            Begins = LostShardDays.Restore,
             Afterwards = lab => new WatchedIndex(lab, Notes).RequireDocumentsAsync(lostAs: Last),
         },
         new("broken-refill", "a refill ends early twice, while a client writes and another restore runs", async lab =>
@@ -44,7 +44,7 @@ internal static class BrokenRestoreDays
             await SaveNotesAsync(lab);
             await ChangeAndLoseAsync(lab);
 
-            const string confirmed = $"{Restore} --confirm {Lab.ClusterName}";
+            const string confirmed = $"{LostShardDays.Restore} --confirm {Lab.ClusterName}";
             Require(!(await lab.RunAsync(confirmed, interruptAt: "refilling")).Succeeded, "it was not interrupted");
             await new WatchedIndex(lab, Notes).RequireSameDefinitionAsync();
             await lab.MustAsync("Status");

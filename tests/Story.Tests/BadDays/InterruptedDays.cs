@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Text.Json.Nodes;
-using Quorum.Cluster;
+using Quorum.Certificates;
 using static Quorum.Testing.PromiseBrokenException;
 
 namespace Quorum.Stories.BadDays;

@@ -1,7 +1,8 @@
 using System.Net;
 using System.Text.Json.Nodes;
+using Quorum.Certificates;
 using Quorum.Clients.Access;
-using Quorum.Cluster;
+using Quorum.Kibana;
 using Quorum.Pipeline;
 using Quorum.Secrets;
 using static Quorum.Testing.PromiseBrokenException;

@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Quorum.Cluster;
+using Quorum.Kibana;
 using static Quorum.Testing.PromiseBrokenException;
 
 namespace Quorum.Stories.BadDays;

@@ -1,5 +1,5 @@
-using Quorum.Cluster;
-using Quorum.Features.Endings;
+using Quorum.Certificates;
+using Quorum.Cluster.Expiry;
 using Quorum.LocalCloud.Elasticsearch;
 using Quorum.Secrets;
 using Quorum.Stories.BadDays;

@@ -1,5 +1,5 @@
-using Quorum.Cluster.Endings;
-using Quorum.Features.Endings;
+using Quorum.Cluster.Expiry;
+using Quorum.Status;
 using static Quorum.Stories.Certificates.ClusterCertificates;
 
 namespace Quorum.Stories.Certificates;

@@ -1,11 +1,12 @@
 using Quorum.Cluster;
-using Quorum.Cluster.History;
-using Quorum.Commands.Deploy.Consent;
-using Quorum.Features.Stacks;
+using Quorum.Cluster.Deployments;
 using Quorum.Foundation;
+using Quorum.History;
 using Quorum.Pipeline;
+using Quorum.Roll.Back;
 using Quorum.Settings;
-using Quorum.Stories.Stacks;
+using Quorum.Stack;
+using Quorum.Stories.Stack;
 
 namespace Quorum.Stories.Guards;
 

@@ -1,11 +1,11 @@
 using System.Text.Json.Nodes;
 using Quorum.Cluster;
-using Quorum.Features.Moving;
-using Quorum.Features.Roll;
-using Quorum.Features.Snapshots.Restore;
+using Quorum.Cluster.Records;
+using Quorum.Moving;
 using Quorum.Pipeline;
 using Quorum.Snapshots;
-using Quorum.Stories.Stacks;
+using Quorum.Snapshots.Restore;
+using Quorum.Stories.Stack;
 using Quorum.Testing.Machine;
 
 namespace Quorum.Stories.Guards;

@@ -1,8 +1,8 @@
-using Quorum.Cluster;
 using Quorum.Elasticsearch;
-using Quorum.Features.Snapshots.Restore;
 using Quorum.Foundation;
 using Quorum.Secrets;
+using Quorum.Snapshots;
+using Quorum.Snapshots.Restore;
 
 namespace Quorum.Stories.Guards;
 

@@ -1,8 +1,8 @@
-using Quorum.Clients.Aws.Scaling;
-using Quorum.Features.Spot;
+using Quorum.Clients.Aws;
+using Quorum.Cluster.Slots;
 using Quorum.Pipeline;
 using Quorum.Rollout;
-using Quorum.Stories.Stacks;
+using Quorum.Stories.Stack;
 using Quorum.Testing.Machine;
 
 namespace Quorum.Stories.Guards;

@@ -1,10 +1,10 @@
 using Quorum.Cluster;
-using Quorum.Commands;
-using Quorum.Commands.Deploy.Consent;
-using Quorum.Features.Roll.Back;
+using Quorum.Cluster.Deployments;
 using Quorum.Foundation;
 using Quorum.Pipeline;
+using Quorum.Roll.Back;
 using Quorum.Rollout;
+using Quorum.Running;
 
 namespace Quorum.Stories.Guards;
 

@@ -1,7 +1,7 @@
 using Quorum.Cluster;
-using Quorum.Commands;
-using Quorum.Commands.Recover;
+using Quorum.Hosting;
 using Quorum.Pipeline;
+using Quorum.Restore;
 using Quorum.Rollout;
 
 namespace Quorum.Stories.Histories;

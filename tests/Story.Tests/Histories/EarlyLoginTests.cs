@@ -1,4 +1,4 @@
-using Quorum.Pipeline.Tests;
+using Quorum.Stories.Logins;
 using Quorum.Stories.Outages;
 
 namespace Quorum.Stories.Histories;
@@ -15,7 +15,7 @@ public sealed class EarlyLoginTests : Story
     [Fact]
     public async Task Deploy_CancelledWhileASlotHasNoInstance_HasExchangedTheLoginsAndNothingElse()
     {
-        using var logins = await Logins.OfAsync(Lab);
+        using var logins = await LabLogins.OfAsync(Lab);
         Lab.Copy.Write("cluster/roles/former.json", """{"cluster":["monitor"]}""");
         Lab.Copy.Write(Crew.Users, """{"cyd":{"roles":["former"],"api_key":true}}""");
         Assert.Contains("3 changes from cluster/; disabled user bob", (await Lab.MustAsync("Deploy")).Output);
@@ -52,7 +52,7 @@ public sealed class EarlyLoginTests : Story
     [Fact]
     public async Task Deploy_OfALoginThatTheOldNodesRefuse_WarnsAndRollsAndKeepsTheFormerLogin()
     {
-        using var logins = await Logins.OfAsync(Lab);
+        using var logins = await LabLogins.OfAsync(Lab);
         Lab.Copy.Write("cluster/roles/watch.json", """{"cluster":["privilege_of_a_later_version"]}""");
         Lab.Copy.Write(Crew.Users, """{"ada":{"roles":["watch"]}}""");
         Lab.Set("ElasticsearchVersion", "8.19.26");

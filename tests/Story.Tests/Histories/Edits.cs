@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
-using Quorum.Features.Declarations;
+using Quorum.Declarations;
 using Quorum.Images;
 using Quorum.Infra;
 using Quorum.Infra.Config;

@@ -1,5 +1,5 @@
-using Quorum.Cluster;
-using Quorum.Cluster.Declarations;
+using Quorum.Declarations.Deploying;
+using Quorum.Images;
 
 namespace Quorum.Stories.Histories;
 

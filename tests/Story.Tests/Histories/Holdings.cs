@@ -1,9 +1,9 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using Quorum.Features.Declarations;
-using Quorum.Features.Provisioning;
+using Quorum.Declarations;
 using Quorum.Provisioning;
+using Quorum.Stack.Graph;
 
 namespace Quorum.Stories.Histories;
 

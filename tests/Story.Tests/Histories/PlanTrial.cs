@@ -1,9 +1,9 @@
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Amazon.Runtime;
-using Quorum.Features.Provisioning;
 using Quorum.Foundation;
 using Quorum.LocalCloud.Iam;
+using Quorum.Stack.Graph;
 using Quorum.Testing.Machine;
 
 namespace Quorum.Stories.Histories;

@@ -2,7 +2,7 @@ using System.Formats.Tar;
 using System.IO.Compression;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Quorum.Commands.Deploy;
+using Quorum.Deploy.Planning;
 using Quorum.Images;
 using Quorum.Pipeline;
 using Quorum.Provisioning.Plan;

@@ -1,6 +1,6 @@
-using Quorum.Cluster;
-using Quorum.Commands.Deploy.Consent;
+using Quorum.Cluster.Deployments;
 using Quorum.Foundation;
+using Quorum.History;
 using Quorum.Pipeline;
 using Quorum.Stories.Kibana;
 

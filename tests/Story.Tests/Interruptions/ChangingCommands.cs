@@ -1,5 +1,5 @@
 using System.Reflection;
-using Quorum.Commands;
+using Quorum.Running;
 
 namespace Quorum.Stories.Interruptions;
 

@@ -1,6 +1,6 @@
 using Quorum.Aws;
 using Quorum.Clients.Aws;
-using Quorum.Features.UnderWay;
+using Quorum.Running.Unfinished;
 
 namespace Quorum.Stories.Interruptions;
 

@@ -1,8 +1,8 @@
 using Quorum.Aws;
 using Quorum.Foundation;
-using Quorum.Pipeline.Tests;
+using Quorum.Stories.Logins.Shippers;
 using Quorum.Stories.Moving;
-using Quorum.Stories.Shippers;
+using Quorum.Stories.Restore;
 
 namespace Quorum.Stories.Interruptions;
 
@@ -25,7 +25,7 @@ internal static class Situations
         new("rollback", "Rollback") { SetUp = DeployAChangeAsync },
         new("rotate-secrets", "RotateSecrets"),
         new("refresh-instances", "RefreshInstances") { SetUp = ChangeInstancesAsync },
-        new("leave-spot", "Deploy") { SetUp = Stacks.SpotTests.MoveToSpotAsync },
+        new("leave-spot", "Deploy") { SetUp = Quorum.Stories.Stack.SpotTests.MoveToSpotAsync },
         new("restart", "Restart"),
         new("wipe-slot", "WipeSlot --slot-to-wipe es-a1") { SetUp = lab => lab.StopAsync("es-a1") },
         new("start-slots", "StartSlots") { SetUp = lab => lab.StopAsync("es-a1", "es-b1"), Others = ["Deploy"] },

@@ -2,9 +2,9 @@ using System.Text.RegularExpressions;
 using Amazon.ECS;
 using Quorum.Aws;
 using Quorum.Clients.Aws;
-using Quorum.Features.Kibana;
-using Quorum.Pipeline.Tests;
+using Quorum.Kibana;
 using Quorum.Secrets;
+using Quorum.Stories.Roll;
 
 namespace Quorum.Stories.Kibana;
 

@@ -1,4 +1,4 @@
-using Quorum.Features.Moving;
+using Quorum.Moving;
 using Quorum.Roll;
 using Quorum.Secrets;
 using Quorum.Stories.Real.Seeds;

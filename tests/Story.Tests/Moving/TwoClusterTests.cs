@@ -1,4 +1,4 @@
-using Quorum.Features.Moving;
+using Quorum.Moving;
 using Quorum.Stories.Real.Seeds;
 using Quorum.Testing.Machine;
 

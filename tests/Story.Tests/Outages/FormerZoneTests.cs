@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
-using Quorum.Cluster;
+using Quorum.Kibana;
 using Quorum.LocalCloud.Apply;
-using Quorum.Stories.Company;
+using Quorum.Stories.Stack.Company;
 
 namespace Quorum.Stories.Outages;
 

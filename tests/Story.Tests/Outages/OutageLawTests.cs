@@ -1,9 +1,9 @@
 using System.Text.RegularExpressions;
 using Quorum.Models.Kernel;
 using Quorum.Pipeline;
-using Quorum.Pipeline.Tests;
 using Quorum.Stories.BadDays;
-using Quorum.Stories.Stacks;
+using Quorum.Stories.Clients;
+using Quorum.Stories.Stack;
 
 namespace Quorum.Stories.Outages;
 

@@ -1,13 +1,17 @@
 using System.Globalization;
-using Quorum.Pipeline.Tests;
-using Quorum.Stories.Backups;
 using Quorum.Stories.BadDays;
+using Quorum.Stories.Declarations;
+using Quorum.Stories.Deploy;
+using Quorum.Stories.Logins;
 using Quorum.Stories.Real.Moving;
 using Quorum.Stories.Real.Outsiders;
 using Quorum.Stories.Real.Parity;
 using Quorum.Stories.Real.Roles;
 using Quorum.Stories.Real.Seeds;
 using Quorum.Stories.Real.Verdicts;
+using Quorum.Stories.Restore;
+using Quorum.Stories.Roll;
+using Quorum.Stories.Snapshots;
 
 namespace Quorum.Stories.Real;
 

@@ -1,4 +1,3 @@
-using Quorum.Commands.Operate;
 using Quorum.Drills;
 
 namespace Quorum.Stories.Real;

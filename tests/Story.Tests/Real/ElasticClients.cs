@@ -1,4 +1,4 @@
-using Quorum.Pipeline.Tests;
+using Quorum.Stories.Logins;
 
 namespace Quorum.Stories.Real;
 

@@ -3,10 +3,10 @@ using System.Diagnostics;
 using System.Net;
 using System.Text;
 using Quorum.Aws;
-using Quorum.Commands.Recover;
 using Quorum.Foundation;
 using Quorum.Images;
 using Quorum.Roll;
+using Quorum.Roll.Back;
 using Quorum.Rollout;
 using static Quorum.Testing.PromiseBrokenException;
 

@@ -1,6 +1,6 @@
-using Quorum.Pipeline.Tests;
 using Quorum.Roll;
 using Quorum.Stories.BadDays;
+using Quorum.Stories.Declarations;
 using static Quorum.Testing.PromiseBrokenException;
 
 namespace Quorum.Stories.Real;

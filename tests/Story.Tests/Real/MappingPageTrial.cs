@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using Quorum.Commands.Inspect;
+using Quorum.Inspection;
 
 namespace Quorum.Stories.Real;
 

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using System.Text.Json;
-using Quorum.Pipeline.Tests;
+using Quorum.Stories.Logins;
 
 namespace Quorum.Stories.Real;
 

@@ -1,4 +1,4 @@
-using Quorum.Cluster;
+using Quorum.Certificates;
 using Quorum.Secrets;
 using Quorum.Stories.BadDays;
 using static Quorum.Stories.Certificates.ClusterCertificates;

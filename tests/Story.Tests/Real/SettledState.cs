@@ -1,7 +1,7 @@
 using Amazon.SimpleSystemsManagement;
 using Amazon.SimpleSystemsManagement.Model;
 using Quorum.Aws;
-using Quorum.Features.Roll;
+using Quorum.Cluster.Records;
 using Quorum.Secrets;
 using static Quorum.Testing.PromiseBrokenException;
 

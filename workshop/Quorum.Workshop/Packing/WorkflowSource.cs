@@ -1,7 +1,7 @@
 using System.ComponentModel;
 using System.Diagnostics;
 using System.Text.RegularExpressions;
-using Quorum.Commands.Repository;
+using Quorum.Updates;
 
 namespace Quorum.Workshop.Packing;
 

@@ -1,5 +1,5 @@
 using System.IO.Enumeration;
-using Quorum.Features.Declarations.Known;
+using Quorum.Declarations.Known;
 
 namespace Quorum.LocalCloud.Elasticsearch.Security;
 

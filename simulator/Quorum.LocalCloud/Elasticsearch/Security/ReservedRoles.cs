@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Quorum.Features.Declarations.Known;
+using Quorum.Declarations.Known;
 
 namespace Quorum.LocalCloud.Elasticsearch.Security;
 

@@ -11,7 +11,6 @@ using Amazon.SimpleSystemsManagement.Model;
 using Quorum.Clients.Aws;
 using Quorum.Clients.Aws.Pacing;
 using Quorum.Clients.Changes;
-using Quorum.Clients.Tags;
 
 namespace Quorum.Aws;
 

@@ -12,7 +12,6 @@ using Quorum.Clients.Aws;
 using Quorum.Clients.Aws.Pacing;
 using Quorum.Clients.Changes;
 using Quorum.Clients.Internet;
-using Quorum.Clients.Tags;
 using Quorum.Settings;
 
 namespace Quorum.Aws;

@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Net.Http.Json;
 using System.Text.Json.Nodes;
-using Quorum.Pipeline.Tests;
+using Quorum.Stories.Logins;
 
 namespace Quorum.Stories.Real.Outsiders;
 

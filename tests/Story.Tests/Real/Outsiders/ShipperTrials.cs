@@ -3,8 +3,8 @@ using System.Text;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Quorum.Access;
-using Quorum.Pipeline.Tests;
-using Quorum.Stories.Shippers;
+using Quorum.Stories.Logins;
+using Quorum.Stories.Logins.Shippers;
 using static Quorum.Testing.PromiseBrokenException;
 
 namespace Quorum.Stories.Real.Outsiders;

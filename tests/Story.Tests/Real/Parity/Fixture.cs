@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Quorum.Features.Secrets;
+using Quorum.Logins;
 using Quorum.Secrets;
 
 namespace Quorum.Stories.Real.Parity;

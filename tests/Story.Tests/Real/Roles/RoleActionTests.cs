@@ -1,6 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Quorum.Features.Secrets;
+using Quorum.Logins;
 using Quorum.Secrets;
 using static Quorum.Testing.PromiseBrokenException;
 

@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using Quorum.Features.Secrets;
+using Quorum.Logins;
 using Quorum.Secrets;
 using static Quorum.Testing.PromiseBrokenException;
 

@@ -1,13 +1,13 @@
 extern alias stages;
 
 using System.Text.Json.Nodes;
+using Quorum.Declarations;
+using Quorum.Declarations.Simulation;
 using Quorum.Elasticsearch;
-using Quorum.Features.Declarations;
-using Quorum.Features.Declarations.Simulation;
 using Quorum.Foundation;
 using Quorum.Rollout;
-using stages::Quorum.Features.Declarations.Known;
-using stages::Quorum.Features.Images.Config;
+using stages::Quorum.Declarations.Known;
+using stages::Quorum.Images.Config;
 using static Quorum.Testing.PromiseBrokenException;
 
 namespace Quorum.Stories.Real.Verdicts;

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
+using Quorum.Declarations;
 using Quorum.Elasticsearch;
-using Quorum.Features.Declarations;
 using Quorum.Rollout;
 using Quorum.Secrets;
 

@@ -1,0 +1,102 @@
+using System.Globalization;
+using System.Text.Json.Nodes;
+using Quorum.Aws;
+using Quorum.Clients.Aws;
+using Quorum.Foundation;
+
+namespace Quorum.Alarms;
+
+/// <summary>
+/// Raises the alarm that exists only for tests. CloudWatch itself then publishes, so the topic's policy and key are
+/// tried as on a bad day. A message of our own to the topic would prove neither.
+/// </summary>
+internal sealed class TestAlarm(AwsClients aws, string name, IClock clock, CancellationToken cancellation)
+{
+    private const string Succeeded = "Successfully executed action";
+
+    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(2), Pause = TimeSpan.FromSeconds(1);
+
+    /// <returns>The topics that took the message.</returns>
+    /// <exception cref="StageException">There is no such alarm, or a topic did not take the message.</exception>
+    public async Task<IReadOnlyList<string>> RaiseAsync()
+    {
+        var alarm = await FindAsync();
+        var topics = Items(alarm, "AlarmActions").Select(action => $"{action}").ToList();
+        if (topics.Count == 0 || (bool?)alarm["ActionsEnabled"] == false)
+        {
+            throw new StageException(
+                $"The alarm {name} notifies nobody, because its actions were removed or disabled by hand.",
+                Advice.ProvisionInfra);
+        }
+
+        // Only a change of state notifies, and the last test may not be over.
+        if ($"{alarm["StateValue"]}" == "ALARM") await SetAsync("OK", "Another test begins.");
+
+        var time = clock.Now.UtcDateTime.ToString("O", CultureInfo.InvariantCulture);
+        var reason = $"Sent by TestAlarm at {time}.";
+        await SetAsync("ALARM", reason);
+
+        var reports = await WaitForReportsAsync(reason, topics);
+        var failures = reports.FindAll(report => !report.StartsWith(Succeeded, StringComparison.Ordinal));
+        if (failures.Count == 0) return topics;
+
+        throw new StageException(
+            $"CloudWatch could not send the alarm {name}: {string.Join('\n', failures)}",
+            $"the topic must exist, and its policy and its key must admit CloudWatch: {Advice.Docs("alarms")}");
+    }
+
+    private async Task<JsonNode> FindAsync()
+    {
+        var answer = await CallAsync("DescribeAlarms", new() { ["AlarmNamePrefix"] = name });
+        return Items(answer, "MetricAlarms").Find(alarm => $"{alarm["AlarmName"]}" == name)
+            ?? throw new StageException(
+                $"There is no alarm {name}. It is deployed once the alarms have somebody to notify.",
+                $"set alarmEmails or alarmTopicArn in InfraOptions, then {Advice.DeployNewOption}");
+    }
+
+    private Task<JsonNode> SetAsync(string state, string reason) =>
+        CallAsync("SetAlarmState", new() { ["AlarmName"] = name, ["StateValue"] = state, ["StateReason"] = reason });
+
+    /// <returns>What CloudWatch says of its attempt at each topic.</returns>
+    private async Task<List<string>> WaitForReportsAsync(string reason, List<string> topics)
+    {
+        var wait = new Wait("CloudWatch to send the alarm", Limit, Pause, clock);
+        await foreach (var _ in wait.LooksAsync(cancellation))
+        {
+            var actions = await ActionsSinceAsync(reason);
+            var reports = topics
+                .Select(topic => actions.Find(action => action.Split(' ', '.').Contains(topic)))
+                .OfType<string>()
+                .ToList();
+            if (reports.Count == topics.Count) return reports;
+        }
+
+        throw new StageException(
+            $"The alarm {name} was raised, but CloudWatch has not reported sending it after {Words.Span(Limit)}.",
+            $"read the alarm's history in the CloudWatch console, then {Advice.Again}");
+    }
+
+    /// <summary>Goes by CloudWatch's own times, so that a wrong clock here cannot let an earlier test count.</summary>
+    private async Task<List<string>> ActionsSinceAsync(string reason)
+    {
+        var asked = new JsonObject { ["AlarmName"] = name, ["ScanBy"] = "TimestampDescending" };
+        var history = Items(await CallAsync("DescribeAlarmHistory", asked), "AlarmHistoryItems")
+            .ToLookup(item => $"{item["HistoryItemType"]}");
+        var raised = history["StateUpdate"]
+            .LastOrDefault(item => $"{item["HistoryData"]}".Contains(reason, StringComparison.Ordinal));
+        if (raised is null) return [];
+
+        var since = history["Action"].Where(item => TimeOf(item) >= TimeOf(raised));
+        return [.. since.Select(item => $"{item["HistorySummary"]}")];
+    }
+
+    private Task<JsonNode> CallAsync(string operation, JsonObject asked) => AwsFailures.Explain(
+        $"The alarm {name} could not be tested",
+        $"cloudwatch:{operation}",
+        () => CloudWatchCall.SendAsync(aws, operation, asked, cancellation));
+
+    private static double TimeOf(JsonNode item) => (double)item["Timestamp"]!;
+
+    private static List<JsonNode> Items(JsonNode parent, string list) =>
+        [.. (parent[list] as JsonArray ?? []).OfType<JsonNode>()];
+}

@@ -1,0 +1,67 @@
+using Quorum.Cluster;
+using Quorum.Foundation;
+using Quorum.Infra.Alarms;
+using Quorum.Infra.Components;
+using Quorum.Rollout;
+using Quorum.Running;
+using Quorum.Settings;
+
+namespace Quorum.Alarms;
+
+/// <summary>Sends a test alarm the way that every alarm takes, and says whom it went to.</summary>
+internal sealed record TestAlarmCommand : Command
+{
+    public override Effect Effect => Effect.ChangesCluster;
+
+    /// <summary>The alarm ends by itself, so an interrupted run leaves nothing to finish.</summary>
+    public override bool IsRecorded => false;
+
+    public override Task<StageOutcome> PreviewAsync(CommandRun run)
+    {
+        var alarm = Observability.TestAlarmName(run.Settings.Infra);
+        var summary = AlarmTopic.Notified(run.Settings.Infra).Any()
+            ? $"would raise the alarm {alarm}, which notifies everybody who gets the alarms"
+            : "would reach nobody: InfraOptions has neither alarmEmails nor alarmTopicArn";
+        return Task.FromResult(StageOutcome.Planned(Name, summary));
+    }
+
+    /// <exception cref="StageException">The alarm was not sent, or somebody who should get it does not.</exception>
+    public override async Task<StageOutcome> RunAsync(CommandRun run)
+    {
+        await run.Context.RefuseWrongStackAsync(run.Cancellation);
+
+        var config = run.Settings.Infra;
+        var alarm = Observability.TestAlarmName(config);
+        var topics = await new TestAlarm(run.Context.Aws, alarm, run.Context.Clock, run.Cancellation).RaiseAsync();
+        if (run.Settings.Cloud == CloudKind.Local)
+            run.Output.Say($"The embedded AWS keeps its mails in {Path.Combine(run.Settings.LocalFolder, "mail")}");
+
+        var reached = new List<string>();
+        var problems = AlarmTopic.Notified(config).Except(topics)
+            .Select(topic => $"the deployed alarms do not notify {topic} yet")
+            .ToList();
+        var warnings = new List<(string, string)>();
+        foreach (var topic in topics)
+        {
+            try
+            {
+                var audience = await AlarmAudience.ReadAsync(run.Context.Aws, config, topic, run.Cancellation);
+                reached.AddRange(audience.Reached);
+                problems.AddRange(audience.Problems);
+                if (audience is { Reached: [], Problems: [] }) problems.Add($"{topic} has no confirmed subscriber");
+            }
+            catch (Exception unread) when (unread is RefusedPortException or TransientPortException)
+            {
+                // A team's own topic may belong to another account.
+                reached.Add(topic);
+                warnings.Add((StageOutcome.Warning, $"it is not known who is subscribed: {unread.Message}"));
+            }
+        }
+
+        var summary = $"the alarm {alarm} went to {Words.List(reached, none: "nobody")}";
+        if (problems.Count > 0)
+            throw new StageException($"{summary}: {string.Join("; ", problems)}", AlarmAudience.Remedy);
+
+        return StageOutcome.Changed(Name, summary, [.. warnings]);
+    }
+}

@@ -1,0 +1,96 @@
+using Quorum.Clients.Aws;
+using Quorum.Clients.Pricing;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Infra.Components;
+using Quorum.Provisioning;
+using Quorum.Settings;
+
+namespace Quorum.Capacity;
+
+/// <summary>
+/// Makes forecasts from the nodes' disks, their history in CloudWatch and the price. If something cannot be read, the
+/// forecast says so.
+/// </summary>
+internal sealed class RoomReader(QuorumSettings settings, IClock clock, InfraOutputs infra)
+{
+    private const int SlotsNamed = 3;
+
+    /// <summary>
+    /// Forecasts are cached by tier and hour, because AWS bills each reading and <c>Status --watch</c> asks every two
+    /// seconds.
+    /// </summary>
+    private readonly Dictionary<(string Tier, DateTimeOffset Hour), TierForecast> _forecasts = [];
+    private Prices? _prices;
+
+    public async Task<IReadOnlyList<TierRoom>> ReadAsync(
+        IReadOnlyList<NodeStats> nodes, ClusterSettings? inForce, CancellationToken cancellation)
+    {
+        var wholeHours = clock.Now.UtcTicks / TimeSpan.TicksPerHour;
+        var hour = new DateTimeOffset(wholeHours * TimeSpan.TicksPerHour, TimeSpan.Zero);
+
+        List<TierRoom> room = [];
+        foreach (var tier in Tier.Of(infra, nodes, DiskWatermark.Low(inForce)))
+        {
+            var forecast = await CachedForecastAsync(tier, hour, cancellation);
+            if (forecast.AdvisedGiB is not null)
+                _prices ??= await Prices.ForAsync(settings, clock, [Product.VolumeGiB], cancellation);
+
+            room.Add(forecast.Tell(settings.Infra.NodeGroups.Length > 0, Price));
+        }
+
+        return room;
+    }
+
+    private async Task<TierForecast> CachedForecastAsync(Tier tier, DateTimeOffset hour, CancellationToken cancellation)
+    {
+        if (!_forecasts.TryGetValue((tier.Name, hour), out var forecast))
+        {
+            forecast = await AwsFailures.OrElse(
+                unread => new(tier, null, Unread(unread)), () => ForecastAsync(tier, hour, cancellation));
+            _forecasts[(tier.Name, hour)] = forecast;
+        }
+
+        // The growth is cached, but the disks are the present ones.
+        return forecast with { Tier = tier };
+    }
+
+    /// <param name="hour">The current hour. The sum leaves it out, because some slots have not reported yet.</param>
+    private async Task<TierForecast> ForecastAsync(Tier tier, DateTimeOffset hour, CancellationToken cancellation)
+    {
+        var bytes = await HistoryAsync(Observability.DiskUsedBytes, [.. tier.Slots], Growth.HistoryHours);
+        var present = tier.Disks.Select(disk => disk.Slot.Name);
+        string[] silent = [.. present.Where(slot => !bytes[slot].Any(double.IsFinite))];
+
+        // A slot with an old start-up script reports only percent. A slot that has just joined reports nothing.
+        var percent = await HistoryAsync(Observability.DiskUsedPercent, silent, hours: 1);
+        string[] old = [.. silent.Where(slot => percent[slot].Any(double.IsFinite))];
+        if (old.Length > 0)
+        {
+            var why = $"the start-up script of {Words.List(old, SlotsNamed)} is too old to report bytes; "
+                + $"after a Deploy, run {Advice.RefreshInstances}";
+            return new(tier, null, why);
+        }
+
+        var finishedHours = bytes.Values.Select(hours => hours[..^1]);
+        return TierForecast.From(tier, Tier.Sum([.. finishedHours]));
+
+        Task<Dictionary<string, double[]>> HistoryAsync(string metric, string[] slots, int hours) =>
+            SlotMetrics.HourlyAsync(settings, metric, slots, hour.AddHours(-hours), hours + 1, cancellation);
+    }
+
+    private static string Unread(Exception failure)
+    {
+        if (!failure.Message.Contains("AccessDenied", StringComparison.Ordinal)) return failure.Message;
+
+        return $"this role may not call {SlotMetrics.Right}; an administrator's Deploy gives Quorum's roles the right";
+    }
+
+    private string Price(int gib)
+    {
+        if (_prices!.Of(Product.VolumeGiB) is not { } perGiB) return "the price is not known";
+
+        var otherRegion = _prices.Region == settings.Region ? "" : $" at the prices of {_prices.Region}";
+        return Prices.SayChange(gib * perGiB) + otherRegion;
+    }
+}

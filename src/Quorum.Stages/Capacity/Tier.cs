@@ -1,0 +1,112 @@
+using Quorum.Elasticsearch;
+using Quorum.Infra.Config;
+using Quorum.Provisioning;
+
+namespace Quorum.Capacity;
+
+/// <summary>Slots whose disks fill together, since copies move between them.</summary>
+/// <param name="Disks">The disks of the slots that are in the cluster, including the leaving ones.</param>
+/// <param name="Removed">Slots that held the tier's data earlier. Their history is the tier's too.</param>
+internal sealed record Tier(
+    string Name, IReadOnlyList<SlotDisk> Disks, IReadOnlyList<string> Removed, DiskWatermark Low)
+{
+    /// <summary>
+    /// Hot comes before content, so that it names a group with both roles. Frozen is left out, because its disk is a
+    /// cache.
+    /// </summary>
+    private static readonly string[] Roles =
+        [.. NodeRole.Tiers.Except([NodeRole.Frozen]).OrderBy(role => role != NodeRole.Hot)];
+
+    public IEnumerable<string> Slots => Disks.Select(disk => disk.Slot.Name).Concat(Removed);
+
+    public double Used => Disks.Sum(disk => disk.Used);
+
+    public double Size => Staying.Sum(disk => disk.Size);
+
+    /// <summary>The bytes in use at which every node is at its low watermark.</summary>
+    public double Limit => Staying.Sum(LimitOf);
+
+    /// <summary>
+    /// The limit after the largest zone is lost. It is null with two zones, because zone awareness never puts both
+    /// copies of a shard into one zone.
+    /// </summary>
+    public double? LimitWithoutAZone
+    {
+        get
+        {
+            var zones = Staying.GroupBy(disk => disk.Slot.Zone, LimitOf).ToList();
+            if (zones.Count <= 2) return null;
+
+            return Limit - zones.Max(zone => zone.Sum());
+        }
+    }
+
+    /// <summary>The node group that has most of the tier's room.</summary>
+    public IGrouping<string, SlotDisk> MainGroup =>
+        Staying.GroupBy(disk => disk.Slot.Group).MaxBy(group => group.Sum(disk => disk.Size))!;
+
+    private IEnumerable<SlotDisk> Staying => Disks.Where(disk => !disk.Slot.Leaving);
+
+    /// <summary>A tier is left out while the disk of one of its slots is not known.</summary>
+    public static IReadOnlyList<Tier> Of(InfraOutputs infra, IReadOnlyList<NodeStats> nodes, DiskWatermark low)
+    {
+        var disks = from slot in infra.Slots
+                    join node in nodes.DistinctBy(node => node.Name) on slot.Name equals node.Name
+                    where node.DiskUsedPercent is not null
+                    let size = node.DiskTotalBytes!.Value
+                    select new SlotDisk(slot, size, size - node.DiskAvailableBytes!.Value);
+        var tiers = Roles.Select(role => OfRole(role, infra, disks, low)).OfType<Tier>();
+
+        // Roles that are on the same slots make one tier.
+        return [.. tiers.DistinctBy(tier => string.Join(' ', tier.Staying.Select(disk => disk.Slot.Name)))];
+    }
+
+    /// <summary>A slot counts from its first report to its last. A gap between them is a gap in the sum.</summary>
+    /// <param name="slots">Each slot's bytes in each hour. NaN means that it did not report.</param>
+    public static double[] Sum(IReadOnlyList<double[]> slots)
+    {
+        var lives = slots.Select(LifeOf).ToList();
+        return [.. Enumerable.Range(0, slots[0].Length).Select(SumAt)];
+
+        double SumAt(int hour) => lives
+            .Where(slot => slot.First <= hour && hour <= slot.Last)
+            .Select(slot => slot.Hours[hour])
+            .DefaultIfEmpty(double.NaN)
+            .Sum();
+
+        static (double[] Hours, int First, int Last) LifeOf(double[] hours) =>
+            (hours, Array.FindIndex(hours, double.IsFinite), Array.FindLastIndex(hours, double.IsFinite));
+    }
+
+    /// <summary>Returns the tier with larger volumes in its main group.</summary>
+    public Tier GrownTo(int gib)
+    {
+        var grown = MainGroup.Select(disk => disk with { Size = disk.Size / disk.GiB * gib });
+        return this with { Disks = [.. Disks.Except(MainGroup), .. grown] };
+    }
+
+    private static Tier? OfRole(string role, InfraOutputs infra, IEnumerable<SlotDisk> disks, DiskWatermark low)
+    {
+        var staying = infra.Slots.Where(slot => IsIn(slot, role) && !slot.Leaving).ToList();
+        var known = disks.Where(disk => IsIn(disk.Slot, role)).ToList();
+        if (staying.Count == 0 || known.Count(disk => !disk.Slot.Leaving) != staying.Count) return null;
+
+        var name = staying.TrueForAll(slot => IsIn(slot, NodeRole.Data)) ? NodeRole.Data : role.Split('_')[1];
+        var removed = infra.Slots.Concat(infra.KeptVolumes)
+            .Where(slot => IsIn(slot, role))
+            .Select(slot => slot.Name)
+            .Except(known.Select(disk => disk.Slot.Name));
+        return new(name, known, [.. removed], low);
+    }
+
+    private static bool IsIn(SlotOutputs slot, string role) => NodeRole.IsInTier(slot.Roles, role);
+
+    private double LimitOf(SlotDisk disk) => disk.Size * Low.ShareOn(new(disk.Slot.Name, (long)disk.Size));
+}
+
+/// <summary>A slot's disk in bytes, as its node reports it.</summary>
+internal sealed record SlotDisk(SlotOutputs Slot, double Size, double Used)
+{
+    /// <summary>The size of the volume, which is a little larger than its file system.</summary>
+    public int GiB => Slot.VolumeSize > 0 ? Slot.VolumeSize : (int)Math.Ceiling(Size / (1L << 30));
+}

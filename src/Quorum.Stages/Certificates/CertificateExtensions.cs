@@ -1,0 +1,28 @@
+using Quorum.Cluster.Security;
+using Quorum.Foundation;
+using Quorum.Pipeline;
+using Quorum.Secrets;
+
+namespace Quorum.Certificates;
+
+/// <summary>Gives a cluster its certificates.</summary>
+internal static class CertificateExtensions
+{
+    extension(ProvisionedCluster cluster)
+    {
+        public CertificateReader Certificates =>
+            new(cluster.Site, cluster.Context.EcsCluster, cluster.Secrets.Store, cluster.Secrets.Names, cluster.Context.Clock);
+
+        public CertificateRenewal Renewal(IProgress<StageProgress> progress) =>
+            new(cluster.Certificates, cluster.Secrets.Material, cluster.Secrets.Store, cluster.Secrets.Names, cluster.Context.Clock)
+            {
+                Progress = progress,
+                CasChanged = cluster.ForgetLogins,
+            };
+    }
+
+    extension(ClusterSecrets secrets)
+    {
+        public ClusterMaterial Material => new(secrets.Store, secrets.Names, secrets.Infra, secrets.Clock);
+    }
+}

@@ -1,0 +1,91 @@
+using Quorum.Aws;
+using Quorum.Clients.Aws;
+using Quorum.Cluster.Security;
+using Quorum.Cluster.Slots;
+using Quorum.Foundation;
+using Quorum.Roll;
+using Quorum.Rollout;
+using Quorum.Secrets;
+
+namespace Quorum.Certificates;
+
+/// <summary>Reads when the certificates end. It asks only SSM and ECS, and the nightly's role may do so.</summary>
+internal sealed class CertificateReader(
+    RollSite site, EcsClusterReader revisions, SecretStore store, SecretNames names, IClock clock)
+{
+    /// <param name="ecs">The services of the present slots, if the caller has read them already.</param>
+    /// <returns>Null for a cluster without TLS, and while its CA is not published.</returns>
+    public async Task<CertificateLives?> ReadAsync(CancellationToken cancellation, EcsSnapshot? ecs = null)
+    {
+        if (await store.ReadAsync(names.TlsState, cancellation) is not { } text) return null;
+
+        var state = TlsState.Parse(text);
+        var published = TrustBundle.Parse(await store.ReadAsync(names.TrustedCas, cancellation));
+        if (CertificateLife.AllOf(published.Cluster) is not [_, ..] cas) return null;
+
+        // A rotation adds its CA at the end, before it notes its first step. That CA signs from the second roll on.
+        var ca = state.Step is null or RotationStep.Trust ? cas[0] : cas[^1];
+        var signed = state.Signed ?? Signing.Along(ca);
+        var formerSigned = state.Step == RotationStep.Certificates ? state.FormerSigned ?? Signing.Along(cas[0]) : null;
+
+        var goal = site.Present;
+        ecs ??= await AwsFailures.Explain(
+            "The slots' tasks could not be read", "ecs:Describe*, ecs:List*",
+            async () => await site.Ecs.ReadAsync(goal, cancellation));
+
+        var slots = new List<SlotCertificates>();
+        string? whyUnread = null;
+        foreach (var (slot, service) in goal.Slots.Zip(ecs.Slots).Where(pair => pair.Second.Exists))
+        {
+            var revision = service.Task?.TaskDefinition ?? service.TaskDefinition!;
+            var https = published.Https.Length == 0 ? null : await HttpsOrNullAsync(revision);
+            var isFormer = formerSigned is not null && await HasFormerGenerationAsync(state, slot.Name, revision, cancellation);
+            var started = service.Task?.StartedAt;
+            var ends = (isFormer ? formerSigned! : signed).EndsFor(started);
+            slots.Add(new(slot.Name, ends, https) { Started = started, HasFormerGeneration = isFormer });
+        }
+
+        return new(clock.Now, state, signed, ca, slots) { FormerSigned = formerSigned, WhyHttpsIsUnread = whyUnread };
+
+        async Task<CertificateLife?> HttpsOrNullAsync(string revision)
+        {
+            try
+            {
+                return await HttpsAsync(state, revision, cancellation);
+            }
+            catch (StageException refused) when (refused.InnerException is RefusedPortException)
+            {
+                whyUnread = refused.Message;
+                return null;
+            }
+        }
+    }
+
+    /// <summary>Returns the life of the team's certificate that a revision names, or null when it names none.</summary>
+    public async Task<CertificateLife?> HttpsAsync(TlsState state, string revision, CancellationToken cancellation)
+    {
+        if (await ParameterAsync(revision, TaskSecrets.HttpsVariable, cancellation) is not { } parameter) return null;
+
+        var id = parameter.Split('/')[^2];
+        if (id == state.Https && state.HttpsLife is { } noted) return noted;
+
+        var chain = await store.ReadAsync(names.HttpsCertificate(id), cancellation);
+        var root = await store.ReadAsync(names.HttpsCa(id), cancellation);
+        return chain is null ? null : CertificateLife.ShortestOf($"{chain}\n{root}");
+    }
+
+    private async Task<bool> HasFormerGenerationAsync(TlsState state, string slot, string revision, CancellationToken cancellation)
+    {
+        var parameter = await ParameterAsync(revision, TaskSecrets.CertificateVariable, cancellation);
+        return parameter?.EndsWith(names.Certificate(state.Certificates - 1, slot), StringComparison.Ordinal) == true;
+    }
+
+    /// <summary>Returns the ARN from which a revision fills a variable, or null.</summary>
+    private async Task<string?> ParameterAsync(string revision, string variable, CancellationToken cancellation)
+    {
+        var definition = await AwsFailures.Explain(
+            $"{revision} could not be read", "ecs:DescribeTaskDefinition",
+            () => revisions.DefinitionAsync(revision, cancellation));
+        return TaskDefinitionSpec.ContainerOf(definition)?.Secrets?.Find(secret => secret.Name == variable)?.ValueFrom;
+    }
+}

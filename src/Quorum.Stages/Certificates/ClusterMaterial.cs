@@ -1,0 +1,210 @@
+using System.Net;
+using System.Security.Cryptography.X509Certificates;
+using Quorum.Certificates;
+using Quorum.Clients.Aws;
+using Quorum.Cluster.Security;
+using Quorum.Foundation;
+using Quorum.Provisioning;
+
+namespace Quorum.Secrets;
+
+/// <summary>
+/// Creates missing certificates and passwords in SSM and never overwrites a key or a password. So the next run completes a killed one, and
+/// two simultaneous runs agree. <c>tls/state</c> is written last and means that everything exists.
+/// </summary>
+public sealed class ClusterMaterial(SecretStore store, SecretNames names, InfraOutputs infra, IClock clock)
+{
+    /// <returns>Names of the created parameters; empty when nothing was missing.</returns>
+    public async Task<IReadOnlyList<string>> EnsureAsync(CancellationToken cancellation)
+    {
+        var made = new List<string>();
+        var state = await StateAsync(cancellation);
+        var there = await store.NamesAsync(names.Path, cancellation);
+        if (!there.Contains(names.ElasticPassword) && await MakeElasticPasswordAsync(state, cancellation))
+            made.Add(names.ElasticPassword);
+        made.AddRange(await SecureSettings.EnsureEncryptionAsync(store, names, there, cancellation));
+        made.AddRange(await new RescueLogin(store, names).EnsureAsync(state ?? TlsState.First, there, cancellation));
+        var generation = (state ?? TlsState.First).Certificates;
+        var slots = WithoutCertificate(generation, there);
+        if (slots.Count > 0 || !there.Contains(names.TrustedCas))
+        {
+            // When slots already have certificates, nobody trusts a new CA yet: that needs a rotation with its rolls.
+            using var ca = await CaAsync(state, made, cancellation);
+            if (!there.Contains(names.TrustedCas) && await TrustAsync(ca, state, cancellation))
+                made.Add(names.TrustedCas);
+            foreach (var slot in slots) await IssueAsync(ca, generation, slot, there, cancellation);
+            made.AddRange(slots.Select(slot => names.Certificate(generation, slot.Name)));
+        }
+        if (state is null && await store.WriteAsync(names.TlsState, TlsState.First.ToText(), overwrite: false, cancellation))
+            made.Add(names.TlsState);
+        return made;
+    }
+
+    /// <exception cref="StageException">A slot lacks its certificate or key, so it would not start again once it is stopped.</exception>
+    public async Task RequireCertificatesAsync(CancellationToken cancellation)
+    {
+        if (await StateAsync(cancellation) is not { } state) return;
+        var slots = WithoutCertificate(state.Certificates, await store.NamesAsync(names.Tls, cancellation));
+        if (slots.Count == 0) return;
+        throw new StageException(
+            $"Nothing was changed: the certificate or key of {string.Join(", ", slots.Select(slot => slot.Name))} is missing in SSM.",
+            $"{Advice.ProvisionInfra} makes it again");
+    }
+
+    /// <summary>
+    /// A name by which clients may reach the cluster and that its certificates lack: they are older than the name. Null when there is none.
+    /// </summary>
+    public async Task<string?> MissingNameAsync(CancellationToken cancellation)
+    {
+        var slot = infra.Slots[0];
+        if (await StateAsync(cancellation) is not { } state
+            || await store.ReadAsync(names.Certificate(state.Certificates, slot.Name), cancellation) is not { } pem)
+            return null;
+        using var certificate = X509Certificate2.CreateFromPem(pem);
+        return DnsNames(slot).FirstOrDefault(name => !certificate.MatchesHostname(name, allowCommonName: false));
+    }
+
+    /// <summary>Null before the first certificates.</summary>
+    public async Task<TlsState?> StateAsync(CancellationToken cancellation) =>
+        await store.ReadAsync(names.TlsState, cancellation) is { } text ? TlsState.Parse(text) : null;
+
+    /// <summary>Creates a slot's certificate and key unless both exist. A certificate without its key is useless and is replaced.</summary>
+    public async Task IssueAsync(
+        CertificateAuthority ca, int generation, SlotOutputs slot, IReadOnlySet<string> there, CancellationToken cancellation)
+    {
+        var keyName = names.Key(generation, slot.Name);
+        var certificateIsThere = there.Contains(names.Certificate(generation, slot.Name));
+        if (certificateIsThere && there.Contains(keyName)) return;
+        // The key comes first, so that there is no certificate without a key. An existing key is used, never replaced.
+        var identity = ca.Issue(slot.Name, DnsNames(slot), Addresses(slot), clock.Now);
+        if (!await store.WriteSecretAsync(keyName, identity.KeyPem, overwrite: false, cancellation))
+            identity = ca.Issue(slot.Name, DnsNames(slot), Addresses(slot), clock.Now, await store.ReadAsync(keyName, cancellation));
+        await store.WriteSecretAsync(
+            names.Certificate(generation, slot.Name), identity.CertificatePem, overwrite: certificateIsThere, cancellation);
+    }
+
+    /// <summary>Returns the life of the slots' certificate that ends first, or null when they have none.</summary>
+    internal async Task<CertificateLife?> LifeAsync(int generation, CancellationToken cancellation)
+    {
+        var pems = await SideBySide.ReadAsync(
+            infra.Slots, slot => store.ReadAsync(names.Certificate(generation, slot.Name), cancellation), cancellation);
+        return CertificateLife.AllOf(string.Join('\n', pems)).MinBy(life => life.Ends);
+    }
+
+    /// <summary>The manual allows deleting the CA's key.</summary>
+    internal async Task<bool> HasCaKeyAsync(TlsState state, CancellationToken cancellation) =>
+        await SignerAsync(state, cancellation) is not null;
+
+    /// <summary>Gives each slot's key a new certificate in the place of its present one.</summary>
+    internal async Task<CertificateLife> SignAgainAsync(TlsState state, CancellationToken cancellation)
+    {
+        await RequireCertificatesAsync(cancellation);
+        using var ca = await CaAsync(state, made: [], cancellation);
+        var now = clock.Now;
+        var signed = "";
+        foreach (var slot in infra.Slots)
+        {
+            var key = await store.ReadAsync(names.Key(state.Certificates, slot.Name), cancellation);
+            signed = ca.Issue(slot.Name, DnsNames(slot), Addresses(slot), now, key).CertificatePem;
+            await store.WriteSecretAsync(names.Certificate(state.Certificates, slot.Name), signed, overwrite: true, cancellation);
+        }
+
+        return CertificateLife.ShortestOf(signed);
+    }
+
+    /// <summary>
+    /// Replaces an expired generation during a rotation, with certificates of the new CA. The keys are new too, because the
+    /// rotation may be the answer to a leak.
+    /// </summary>
+    /// <returns>Null when the new CA's key is not in SSM.</returns>
+    internal async Task<CertificateLife?> ReplaceAsync(int generation, CancellationToken cancellation)
+    {
+        // The new CA moves to the place of the present one at the end of the second roll.
+        var pem = await store.ReadAsync(names.NextCa, cancellation) ?? await store.ReadAsync(names.CurrentCa, cancellation);
+        if (pem is null) return null;
+
+        using var ca = CertificateAuthority.Read(pem);
+        var now = clock.Now;
+        var signed = "";
+        foreach (var slot in infra.Slots)
+        {
+            // The certificate comes last, because its date says whether there is still something to do.
+            (signed, var key) = ca.Issue(slot.Name, DnsNames(slot), Addresses(slot), now);
+            await store.WriteSecretAsync(names.Key(generation, slot.Name), key, overwrite: true, cancellation);
+            await store.WriteSecretAsync(names.Certificate(generation, slot.Name), signed, overwrite: true, cancellation);
+        }
+
+        return CertificateLife.ShortestOf(signed);
+    }
+
+    /// <summary>
+    /// A cluster that exists does not know a new password. So that one is also stored as the next password, which
+    /// <see cref="ClusterUsers"/> sets in the cluster. It cannot wait until then, because no task starts without it.
+    /// </summary>
+    private async Task<bool> MakeElasticPasswordAsync(TlsState? state, CancellationToken cancellation)
+    {
+        var password = Passwords.Make();
+        if (state is not null)
+        {
+            await store.WriteSecretAsync(names.NextElasticPassword, password, overwrite: false, cancellation);
+            password = await store.ReadAsync(names.NextElasticPassword, cancellation) ?? password;
+        }
+
+        return await store.WriteSecretAsync(names.ElasticPassword, password, overwrite: false, cancellation);
+    }
+
+    /// <summary>During a rotation the nodes have certificates of two CAs.</summary>
+    private async Task<bool> TrustAsync(CertificateAuthority signer, TlsState? state, CancellationToken cancellation)
+    {
+        var bundle = new TrustBundle(signer.CertificatePem, "");
+        string[] others = state?.Step is null ? [] : [names.CurrentCa, names.NextCa];
+        foreach (var name in others)
+        {
+            var pem = await store.ReadAsync(name, cancellation);
+            if (pem is null) continue;
+
+            using var ca = CertificateAuthority.Read(pem);
+            bundle = bundle.WithCluster(ca.CertificatePem);
+        }
+
+        var https = state?.Https is null ? null : await store.ReadAsync(names.HttpsCa(state.Https), cancellation);
+        if (https is not null) bundle = bundle.WithHttps(https);
+
+        return await store.WriteAsync(names.TrustedCas, bundle.ToText(), overwrite: false, cancellation);
+    }
+
+    private List<SlotOutputs> WithoutCertificate(int generation, IReadOnlySet<string> there) =>
+        [.. infra.Slots.Where(slot => !there.IsSupersetOf([names.Certificate(generation, slot.Name), names.Key(generation, slot.Name)]))];
+
+    private async Task<string?> SignerAsync(TlsState? state, CancellationToken cancellation)
+    {
+        // In the second roll of a rotation the next CA has signed the present certificates.
+        var pem = state?.Step == RotationStep.Certificates ? await store.ReadAsync(names.NextCa, cancellation) : null;
+        return pem ?? await store.ReadAsync(names.CurrentCa, cancellation);
+    }
+
+    private async Task<CertificateAuthority> CaAsync(TlsState? state, List<string> made, CancellationToken cancellation)
+    {
+        var pem = await SignerAsync(state, cancellation);
+        if (state is null)
+        {
+            using var ca = CertificateAuthority.Create(infra.ClusterName, clock.Now);
+            if (await store.WriteSecretAsync(names.CurrentCa, ca.ToPem(), overwrite: false, cancellation)) made.Add(names.CurrentCa);
+            pem = await store.ReadAsync(names.CurrentCa, cancellation);
+        }
+        return CertificateAuthority.Read(
+            pem
+                ?? throw new StageException(
+                    $"The CA's key is gone ({names.CurrentCa}), so no certificate can be made for a new slot.",
+                    $"deploy without the new slots, replace the CA with {Advice.RotateSecrets}, then add them again"));
+    }
+
+    private IEnumerable<string> DnsNames(SlotOutputs slot) =>
+        infra is { LoadBalancerDnsName: { Length: > 0 } balancer, EndpointName: { } endpoint }
+            ? [slot.HostName, slot.Name, endpoint, balancer, "localhost"]
+            : [slot.HostName, slot.Name, "localhost"];
+
+    // On an account addresses change with the instances, and clients use names.
+    private IEnumerable<IPAddress> Addresses(SlotOutputs slot) =>
+        new[] { slot.Address, infra.BalancerAddress }.OfType<string>().Select(IPAddress.Parse).Append(IPAddress.Loopback);
+}

@@ -1,0 +1,111 @@
+using System.Net;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using Quorum.Foundation;
+using Quorum.Secrets;
+
+namespace Quorum.Certificates;
+
+/// <summary>A team's own certificate for port 9200, checked as the cluster's clients will check it.</summary>
+/// <param name="Identity">The certificate, followed by the intermediate CAs, and its key.</param>
+internal sealed record HttpsCertificate(NodeIdentity Identity, string RootPem)
+{
+    private const int IdBytes = 6;
+
+    /// <summary>A short hash of the chain. It changes when any of the certificates does.</summary>
+    public string Id
+    {
+        get
+        {
+            var chain = Encoding.UTF8.GetBytes(Identity.CertificatePem + RootPem);
+            return Convert.ToHexStringLower(SHA256.HashData(chain)[..IdBytes]);
+        }
+    }
+
+    /// <param name="source">The parameter's name, for messages.</param>
+    /// <param name="pem">Key, certificate and CAs, in any order.</param>
+    /// <param name="hosts">Names and addresses by which the cluster is reached.</param>
+    /// <exception cref="StageException">The certificate cannot be used. The message gives every reason.</exception>
+    public static HttpsCertificate Read(string source, string pem, IReadOnlyList<string> hosts, DateTimeOffset now)
+    {
+        var all = new X509Certificate2Collection();
+        try
+        {
+            all.ImportFromPem(pem);
+        }
+        catch (CryptographicException)
+        {
+            throw Refused("a certificate in it is damaged");
+        }
+
+        if (all.Count == 0) throw Refused("it holds no certificate in PEM");
+
+        using var own = all.Select(each => WithKey(each, pem)).FirstOrDefault(each => each is not null)
+            ?? throw Refused("it lacks the key of the certificate, or that key has a password");
+        using var key = (AsymmetricAlgorithm?)own.GetRSAPrivateKey() ?? own.GetECDsaPrivateKey()
+            ?? throw Refused("its key is neither RSA nor ECDSA");
+
+        using var chain = new X509Chain { ChainPolicy = Policy(all, now) };
+        chain.Build(own);
+
+        List<string> problems = [.. chain.ChainStatus.Select(Explain).Distinct()];
+        var missing = hosts.Where(host => !own.MatchesHostname(host, allowCommonName: false)).ToList();
+        if (missing.Count > 0) problems.Add($"its subjectAltName lacks {string.Join(',', missing.Select(AltName))}");
+        if (problems.Count > 0) throw Refused(string.Join("; ", problems));
+
+        var pems = chain.ChainElements.Select(element => element.Certificate.ExportCertificatePem() + "\n").ToArray();
+        var presented = pems.Length == 1 ? pems : pems[..^1];
+        var identity = new NodeIdentity(string.Concat(presented), key.ExportPkcs8PrivateKeyPem() + "\n");
+        return new(identity, RootPem: pems[^1]);
+
+        StageException Refused(string why) => new(
+            $"The HTTPS certificate in {source} cannot be used: {why}. No node was touched.",
+            $"store the key, the certificate and its CAs up to the root there, "
+                + $"as one PEM text: {Advice.Docs("https-certificate")}");
+    }
+
+    private static X509ChainPolicy Policy(X509Certificate2Collection all, DateTimeOffset now)
+    {
+        var policy = new X509ChainPolicy
+        {
+            TrustMode = X509ChainTrustMode.CustomRootTrust,
+            RevocationMode = X509RevocationMode.NoCheck,
+            DisableCertificateDownloads = true,
+            VerificationTime = now.LocalDateTime,
+            ApplicationPolicy = { new Oid(CertificateAuthority.ServerAuthentication) },
+        };
+
+        foreach (var certificate in all)
+        {
+            var isRoot = certificate.Subject == certificate.Issuer;
+            if (isRoot) policy.CustomTrustStore.Add(certificate);
+            else policy.ExtraStore.Add(certificate);
+        }
+
+        return policy;
+    }
+
+    private static string Explain(X509ChainStatus status) => status.Status switch
+    {
+        X509ChainStatusFlags.NotTimeValid => "it or a CA has expired, or is not valid yet",
+        X509ChainStatusFlags.PartialChain or X509ChainStatusFlags.UntrustedRoot =>
+            "the root CA or an intermediate one is missing",
+        X509ChainStatusFlags.NotValidForUsage => "it is not meant for servers",
+        _ => status.StatusInformation.Trim(),
+    };
+
+    private static string AltName(string host) => IPAddress.TryParse(host, out _) ? $"IP:{host}" : $"DNS:{host}";
+
+    private static X509Certificate2? WithKey(X509Certificate2 certificate, string pem)
+    {
+        try
+        {
+            return X509Certificate2.CreateFromPem(certificate.ExportCertificatePem(), pem);
+        }
+        catch (Exception e) when (e is CryptographicException or ArgumentException)
+        {
+            return null;
+        }
+    }
+}

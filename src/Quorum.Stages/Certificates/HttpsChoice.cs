@@ -1,0 +1,111 @@
+using Quorum.Cluster.Security;
+using Quorum.Foundation;
+using Quorum.Provisioning;
+using Quorum.Secrets;
+
+namespace Quorum.Certificates;
+
+internal enum HttpsChange { None, Switched, WaitsForClients }
+
+/// <summary>
+/// Chooses the certificate that the next roll puts on port 9200. Nodes get a checked copy of the team's parameter under
+/// a name of its own, so a wrong value there reaches no node that restarts, and a rollback finds the former
+/// certificate.
+/// </summary>
+internal sealed class HttpsChoice(SecretStore store, SecretNames names, InfraOutputs infra, IClock clock)
+{
+    /// <summary>An advanced SSM parameter holds at most this many characters.</summary>
+    private const int MaxParameter = 8192;
+
+    /// <summary>The present certificate has expired, so waiting for the clients would protect nobody.</summary>
+    public bool AreClientsLockedOut { get; init; }
+
+    /// <returns>Null for the cluster's own certificates.</returns>
+    private async Task<HttpsCertificate?> ReadAsync(string source, CancellationToken cancellation)
+    {
+        if (source.Length == 0) return null;
+
+        var pem = await store.ReadAsync(source, cancellation);
+        if (pem is null)
+            throw new StageException(
+                $"httpsCertificate names the parameter {source}, which does not exist.",
+                Advice.Docs("https-certificate"));
+
+        string?[] hosts =
+        [
+            .. infra.Slots.Select(slot => slot.HostName), infra.EndpointName, infra.LoadBalancerDnsName,
+            .. infra.Slots.Select(slot => slot.Address), infra.BalancerAddress,
+        ];
+        return HttpsCertificate.Read(source, pem, [.. hosts.OfType<string>()], clock.Now);
+    }
+
+    /// <param name="source">The team's parameter; empty for the cluster's own certificates.</param>
+    /// <param name="clientsRestarted">
+    /// When false, and clients have logins, a new CA is only published and not used yet.
+    /// </param>
+    public async Task<HttpsChange> ApplyAsync(string source, bool clientsRestarted, CancellationToken cancellation)
+    {
+        var state = TlsState.Parse(await store.ReadAsync(names.TlsState, cancellation) ?? "");
+        var wanted = await ReadAsync(source, cancellation);
+
+        // No client can have read a CA that this run has only just published.
+        if (wanted is not null && await TrustAsync(wanted.RootPem, cancellation)) clientsRestarted = false;
+
+        var life = wanted is null ? null : CertificateLife.ShortestOf(wanted.Identity.CertificatePem + wanted.RootPem);
+        var switched = state with { Https = wanted?.Id, HttpsLife = life };
+        if (wanted?.Id == state.Https)
+        {
+            if (wanted is not null && !await HasCopyAsync(wanted, cancellation))
+                await StoreCopyAsync(wanted, cancellation);
+
+            // Earlier releases did not note the life.
+            if (switched != state) await store.WriteAsync(names.TlsState, switched.ToText(), overwrite: true, cancellation);
+            return HttpsChange.None;
+        }
+
+        var root = state.Https is null ? null : await store.ReadAsync(names.HttpsCa(state.Https), cancellation);
+        var changesCa = root?.Trim() != wanted?.RootPem.Trim();
+        if (changesCa && !clientsRestarted && !AreClientsLockedOut)
+        {
+            var logins = await store.NamesAsync(names.Logins, cancellation);
+            if (logins.Count > 0) return HttpsChange.WaitsForClients;
+        }
+
+        if (wanted is not null) await StoreCopyAsync(wanted, cancellation);
+
+        await store.WriteAsync(names.TlsState, switched.ToText(), overwrite: true, cancellation);
+        return HttpsChange.Switched;
+    }
+
+    private async Task<bool> HasCopyAsync(HttpsCertificate certificate, CancellationToken cancellation)
+    {
+        var id = certificate.Id;
+        var there = await store.NamesAsync(names.Https(id), cancellation);
+        return there.IsSupersetOf([names.HttpsCa(id), names.HttpsCertificate(id), names.HttpsKey(id)]);
+    }
+
+    private async Task StoreCopyAsync(HttpsCertificate certificate, CancellationToken cancellation)
+    {
+        var id = certificate.Id;
+        var identity = certificate.Identity;
+        await store.WriteAsync(names.HttpsCa(id), certificate.RootPem, overwrite: false, cancellation);
+        await store.WriteAsync(names.HttpsCertificate(id), identity.CertificatePem, overwrite: false, cancellation);
+        await store.WriteSecretAsync(names.HttpsKey(id), identity.KeyPem, overwrite: false, cancellation);
+    }
+
+    /// <returns>False when it was already published.</returns>
+    private async Task<bool> TrustAsync(string root, CancellationToken cancellation)
+    {
+        var present = TrustBundle.Parse(await store.ReadAsync(names.TrustedCas, cancellation));
+        var wanted = present.WithHttps(root);
+        if (wanted == present) return false;
+
+        // A rotation needs room for a second CA of the cluster.
+        if (wanted.ToText().Length + wanted.Cluster.Length > MaxParameter)
+            throw new StageException(
+                $"{names.TrustedCas} has no room for another CA.",
+                $"{Advice.RotateSecrets} drops those that are no longer in use");
+
+        return await store.WriteAsync(names.TrustedCas, wanted.ToText(), overwrite: true, cancellation);
+    }
+}

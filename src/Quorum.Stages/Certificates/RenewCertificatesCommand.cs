@@ -1,0 +1,126 @@
+using Quorum.Clients.Access;
+using Quorum.Cluster;
+using Quorum.Cluster.Expiry;
+using Quorum.Cluster.Slots;
+using Quorum.Declarations.Deploying;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Kibana;
+using Quorum.Pipeline;
+using Quorum.Rollout;
+using Quorum.Running;
+using Quorum.Secrets;
+
+namespace Quorum.Certificates;
+
+/// <summary>
+/// Leads out when a certificate has expired. It makes valid ones, and restarts the slots that have expired ones all at
+/// once, because a node that restarted alone could not join the others. It needs no answer from the cluster.
+/// </summary>
+internal sealed record RenewCertificatesCommand : Command
+{
+    public override Effect Effect => Effect.ChangesCluster;
+
+    public override bool StopsNodes => true;
+
+    public override async Task<StageOutcome> RunAsync(CommandRun run)
+    {
+        var cluster = await run.ClusterAsync();
+        await LossAdvice.RequireNoneOfSlotsAsync(run.Context, run.Cancellation);
+
+        var renewal = cluster.Renewal(run.Progress);
+        var before = await renewal.CorrectDatesAsync(run.Cancellation) ?? throw WithoutTls();
+        var expired = await ExpiredAsync(cluster, before, run.Cancellation);
+        if (expired.IsEmpty && run.Work.Resumed is null) return NothingExpired(before);
+
+        var casBefore = await PublishedAsync(cluster, run.Cancellation);
+        if (before.HasHttpsExpired) await SwitchHttpsAsync(run, cluster);
+
+        var present = await cluster.Certificates.ReadAsync(run.Cancellation) ?? before;
+        var after = await renewal.RestoreAsync(present, run.Cancellation);
+
+        var slots = new SlotPower(run, cluster);
+        var revisions = after.HasHttpsExpired ? await cluster.Site.WithPresentCertificatesAsync(after.State, run.Cancellation) : null;
+        await slots.StopAsync(expired);
+        var started = expired | await slots.StoppedAsync();
+        await slots.StartAsync(started, revisions);
+
+        var restarted = started.IsEmpty ? "no slot had to restart" : $"restarted {cluster.PresentGoal.Names(started)}";
+        var outcome = StageOutcome.Changed(Name, $"{restarted}; {LastUntil(after.Signed.Ends)}");
+        cluster.ForgetLogins();
+        outcome = await new SynonymReload(cluster).AddToAsync(outcome, run.Cancellation);
+
+        var mayLackTheCa = run.Work.Resumed is not null || casBefore != await PublishedAsync(cluster, run.Cancellation);
+
+        // The new CA of a rotation that waits for the applications may have signed these certificates.
+        var material = cluster.Secrets.Material;
+        mayLackTheCa |= after.State.Step == RotationStep.Trust && !await material.HasCaKeyAsync(after.State, run.Cancellation);
+        return (mayLackTheCa ? WithNewCas(outcome, cluster) : outcome).Advising(Advice.Status);
+    }
+
+    public override async Task<StageOutcome> PreviewAsync(CommandRun run)
+    {
+        var cluster = await run.ClusterAsync();
+        var lives = await cluster.Certificates.ReadAsync(run.Cancellation) ?? throw WithoutTls();
+        var expired = await ExpiredAsync(cluster, lives, run.Cancellation);
+        if (expired.IsEmpty) return NothingExpired(lives);
+
+        var names = cluster.PresentGoal.Names(expired);
+        return StageOutcome.Planned(Name, $"would make valid certificates, and restart {names} at once");
+    }
+
+    private static string LastUntil(DateTimeOffset ends) => $"the nodes' certificates last until {Ending.Day(ends)}";
+
+    private static StageException WithoutTls() =>
+        new("This cluster has no certificates to renew.", $"{Advice.Deploy} forms it, with them");
+
+    private static async Task<SlotSet> ExpiredAsync(
+        ProvisionedCluster cluster, CertificateLives lives, CancellationToken cancellation)
+    {
+        var names = lives.ExpiredSlots;
+
+        // The dates do not know a certificate that a node has kept while a person replaced it in SSM.
+        if (names is [] && await IsRefusedAsExpiredAsync(cluster, cancellation))
+            names = [.. lives.Slots.Select(slot => slot.Slot)];
+
+        var goal = cluster.PresentGoal;
+        return goal.All.Where(slot => names.Contains(goal.Slots[slot].Name));
+    }
+
+    private static async Task<bool> IsRefusedAsExpiredAsync(ProvisionedCluster cluster, CancellationToken cancellation)
+    {
+        try
+        {
+            return await cluster.WhyAwayAsync(cancellation) is { } why && CertificateCheck.SaysExpired(why);
+        }
+        catch (ElasticsearchException)
+        {
+            // A node that refuses the login has a certificate that was accepted.
+            return false;
+        }
+    }
+
+    private static async Task SwitchHttpsAsync(CommandRun run, ProvisionedCluster cluster)
+    {
+        var choice = new HttpsChoice(cluster.Secrets.Store, cluster.Secrets.Names, cluster.Infra, run.Context.Clock)
+        {
+            AreClientsLockedOut = true,
+        };
+        await choice.ApplyAsync(run.Settings.Infra.HttpsCertificate, clientsRestarted: false, run.Cancellation);
+    }
+
+    private static Task<string?> PublishedAsync(ProvisionedCluster cluster, CancellationToken cancellation) =>
+        cluster.Secrets.Store.ReadAsync(cluster.Secrets.Names.TrustedCas, cancellation);
+
+    private static StageOutcome WithNewCas(StageOutcome outcome, ProvisionedCluster cluster)
+    {
+        outcome = outcome.With(StageOutcome.Warning, "restart the applications, so that they read ca-certificate again");
+        return cluster.Kibana is null ? outcome : outcome.Advising($"{Advice.Deploy} restarts Kibana with it");
+    }
+
+    private StageOutcome NothingExpired(CertificateLives lives)
+    {
+        var outcome = StageOutcome.Unchanged(Name, $"nothing has expired; {LastUntil(lives.NodesEnd)}");
+        return outcome.Advising($"{Advice.Deploy} renews them without an outage, from {Ending.Day(lives.NodesDueFrom)} on");
+    }
+}

@@ -1,0 +1,70 @@
+using System.Xml.Linq;
+using static Quorum.Clients.Aws.QueryCall;
+
+namespace Quorum.Clients.Aws;
+
+/// <summary>The Auto Scaling group of a slot.</summary>
+/// <param name="HasInstance">An instance runs or is being launched.</param>
+/// <param name="TargetGroups">The ARNs of the attached target groups, including deleted ones.</param>
+internal sealed record SlotGroup(string Slot, string Name, bool LaunchesSpot, bool HasInstance, IReadOnlyList<string> TargetGroups);
+
+/// <summary>Reads and changes the slots' Auto Scaling groups. Its calls fail as <see cref="AwsFailures.Classify"/> does.</summary>
+/// <param name="http">A client that signs for <see cref="ScalingActivities.Service"/>, and has its address.</param>
+internal sealed class SlotGroups(HttpClient http)
+{
+    private const string Share = "OnDemandPercentageAboveBaseCapacity";
+
+    public async Task<List<SlotGroup>> ReadAsync(string cluster, CancellationToken cancellation)
+    {
+        var fields = new Dictionary<string, string>
+        {
+            ["Filters.member.1.Name"] = $"tag:{TaggedInstances.ClusterTag}",
+            ["Filters.member.1.Values.member.1"] = cluster,
+        };
+        var groups = new List<SlotGroup>();
+        while (true)
+        {
+            var page = await CallAsync("DescribeAutoScalingGroups", fields, cancellation);
+            groups.AddRange(Members(page, "AutoScalingGroups").Select(Parse).OfType<SlotGroup>());
+            if (Find(page, "NextToken")?.Value is not [_, ..] token) return groups;
+
+            fields["NextToken"] = token;
+        }
+    }
+
+    /// <summary>Auto Scaling then replaces the group's Spot instance, even if a node runs on it.</summary>
+    public Task SwitchToOnDemandAsync(SlotGroup group, CancellationToken cancellation)
+    {
+        var fields = new Dictionary<string, string>
+        {
+            ["AutoScalingGroupName"] = group.Name,
+            [$"MixedInstancesPolicy.InstancesDistribution.{Share}"] = "100",
+        };
+        return CallAsync("UpdateAutoScalingGroup", fields, cancellation);
+    }
+
+    /// <returns>Null for a group that is no slot's, such as the bastion's.</returns>
+    private static SlotGroup? Parse(XElement group)
+    {
+        var slotTag = Members(group, "Tags").FirstOrDefault(tag => Text(tag, "Key") == TaggedInstances.SlotTag);
+        if (Text(slotTag, "Value") is not { } slot) return null;
+
+        // Auto Scaling rounds the number of On-Demand instances up, so any share above 0 covers a group's only instance.
+        var distribution = Find(group, "InstancesDistribution");
+        var launchesSpot = Text(distribution, Share) == "0" && Text(distribution, "OnDemandBaseCapacity") is null or "0";
+        var hasInstance = Members(group, "Instances").Any(each => Text(each, "LifecycleState") is not ("Terminating" or "Terminated"));
+        var targetGroups = Members(group, "TargetGroupARNs").Select(arn => arn.Value);
+        return new(slot, Text(group, "AutoScalingGroupName")!, launchesSpot, hasInstance, [.. targetGroups]);
+    }
+
+    private static IEnumerable<XElement> Members(XElement parent, string list) => Find(parent, list)?.Elements() ?? [];
+
+    private async Task<XElement> CallAsync(string operation, Dictionary<string, string> fields, CancellationToken cancellation)
+    {
+        using var form = new FormUrlEncodedContent([new("Action", operation), new("Version", ScalingActivities.ApiVersion), .. fields]);
+        return await AwsFailures.Classify(
+            $"{ScalingActivities.Service}:{operation}",
+            () => PostAsync(http, form, "Auto Scaling", $"{operation}Response", cancellation),
+            cancellation);
+    }
+}

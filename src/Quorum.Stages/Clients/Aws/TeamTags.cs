@@ -1,0 +1,73 @@
+using Amazon.ECS;
+using Amazon.ECS.Model;
+using Amazon.Runtime;
+using Amazon.Runtime.Internal;
+using Ecr = Amazon.ECR.Model;
+using Ssm = Amazon.SimpleSystemsManagement.Model;
+
+namespace Quorum.Clients.Aws;
+
+/// <summary>Puts the team's tags into each call that creates something. An account's policy looks for them there.</summary>
+internal sealed class TeamTags(IReadOnlyDictionary<string, string> tags) : PipelineHandler
+{
+    public List<Tag> ForEcs => [.. tags.Select(tag => new Tag { Key = tag.Key, Value = tag.Value })];
+
+    public List<Ecr.Tag> ForEcr => [.. tags.Select(tag => new Ecr.Tag { Key = tag.Key, Value = tag.Value })];
+
+    public List<Ssm.Tag> ForSsm => [.. tags.Select(tag => new Ssm.Tag { Key = tag.Key, Value = tag.Value })];
+
+    public override Task<T> InvokeAsync<T>(IExecutionContext executionContext)
+    {
+        if (tags.Count > 0) AddTo(executionContext.RequestContext.OriginalRequest);
+        return base.InvokeAsync<T>(executionContext);
+    }
+
+    /// <summary>SSM refuses tags in a call that may overwrite, so such a call first tries to create the parameter.</summary>
+    public async Task<Ssm.PutParameterResponse> PutAsync(Ssm.PutParameterRequest request, Func<Task<Ssm.PutParameterResponse>> send)
+    {
+        if (tags.Count == 0) return await send();
+
+        var (overwrite, given) = (request.Overwrite, request.Tags);
+        try
+        {
+            request.Overwrite = false;
+            request.Tags = [.. ForSsm.UnionBy(given ?? [], tag => tag.Key)];
+            return await send();
+        }
+        catch (Ssm.ParameterAlreadyExistsException) when (overwrite == true)
+        {
+            // The parameter keeps its tags when it is overwritten.
+        }
+        finally
+        {
+            (request.Overwrite, request.Tags) = (overwrite, given);
+        }
+
+        return await send();
+    }
+
+    private void AddTo(AmazonWebServiceRequest request)
+    {
+        switch (request)
+        {
+            case CreateServiceRequest service:
+                service.Tags = With(service.Tags);
+                service.PropagateTags ??= PropagateTags.SERVICE;
+                break;
+            case UpdateServiceRequest olderService:
+                olderService.PropagateTags ??= PropagateTags.SERVICE;
+                break;
+            case RegisterTaskDefinitionRequest definition:
+                definition.Tags = With(definition.Tags);
+                break;
+            case StartTaskRequest task:
+                task.Tags = With(task.Tags);
+                break;
+            case Ecr.CreateRepositoryRequest repository:
+                repository.Tags = [.. ForEcr.UnionBy(repository.Tags ?? [], tag => tag.Key)];
+                break;
+        }
+    }
+
+    private List<Tag> With(List<Tag>? given) => [.. ForEcs.UnionBy(given ?? [], tag => tag.Key)];
+}

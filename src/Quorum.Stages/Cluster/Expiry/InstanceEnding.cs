@@ -1,0 +1,15 @@
+using Quorum.Clients.Aws;
+using Quorum.Foundation;
+
+namespace Quorum.Cluster.Expiry;
+
+/// <summary>Turns what EC2 has scheduled into an item of the list.</summary>
+internal static class InstanceEnding
+{
+    /// <summary>It is due at once, because EC2 gives only days or weeks of notice.</summary>
+    public static Ending Of(ScheduledEvent scheduled)
+    {
+        var what = $"the instance {scheduled.InstanceId} of {scheduled.Slot ?? "the bastion"}";
+        return new("instance", what, scheduled.At, Advice.RefreshInstances) { Why = $"EC2 has scheduled {scheduled.Code}" };
+    }
+}

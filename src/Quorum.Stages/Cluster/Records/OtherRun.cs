@@ -1,0 +1,32 @@
+using Quorum.Clients.Aws;
+using Quorum.Foundation;
+using Quorum.Pipeline;
+
+namespace Quorum.Cluster.Records;
+
+/// <summary>Another run that holds the cluster's lock.</summary>
+internal sealed class OtherRun(StageContext context)
+{
+    /// <summary>The nightly's job has 30 minutes, and must still have time to report.</summary>
+    public static readonly TimeSpan Patience = TimeSpan.FromMinutes(15);
+
+    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(5);
+
+    /// <returns>Null when no other run holds the lock, and when it cannot be read.</returns>
+    public async Task<string?> HolderAsync(CancellationToken cancellation)
+    {
+        if (context.Lock.IsHeld || await context.IsLocalCloudDownAsync(cancellation)) return null;
+
+        return await AwsFailures.OrElse(_ => null, () => context.Store.HolderAsync(context.Clock.Now, cancellation));
+    }
+
+    /// <summary>Waits until the lock is free, or <see cref="Patience"/> is over.</summary>
+    /// <returns>False when somebody still holds it.</returns>
+    public ValueTask<bool> AwaitEndAsync(string holder, CancellationToken cancellation) => AwaitEndAsync(holder, Patience, cancellation);
+
+    public ValueTask<bool> AwaitEndAsync(string holder, TimeSpan limit, CancellationToken cancellation)
+    {
+        var wait = new Wait($"{holder} to finish changing the cluster", limit, Pause, context.Clock);
+        return wait.UntilAsync(async () => await HolderAsync(cancellation) is null, cancellation);
+    }
+}

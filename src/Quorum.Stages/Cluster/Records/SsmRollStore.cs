@@ -1,0 +1,93 @@
+using Amazon.SimpleSystemsManagement;
+using Quorum.Clients.Aws;
+using Quorum.Clients.Changes;
+using Quorum.Cluster.Records;
+using Quorum.Rollout;
+using Quorum.Rollout.Reshaping;
+using Quorum.Running;
+using Quorum.Secrets;
+
+namespace Quorum.Roll;
+
+/// <summary>Lock, roll record and bootstrapped flag as SSM parameters below the cluster's path.</summary>
+public sealed class SsmRollStore(IAmazonSimpleSystemsManagement ssm, string path) : IRollStore
+{
+    private readonly RecordStore _records = new(ssm, path);
+    private readonly SsmLock _lock = new(new(ssm, path));
+
+    /// <summary>Says for how long a silent holder counts. That is shorter on the embedded AWS.</summary>
+    internal LockPolicy Lock { get; init; } = Policy.Default.Lock;
+
+    public ValueTask<LockAnswer> AcquireAsync(LockOwner owner, DateTimeOffset now, TimeSpan expiry, CancellationToken cancellation) =>
+        new(_lock.AcquireAsync(owner, now, expiry, cancellation));
+
+    public ValueTask<LockAnswer> HeartbeatAsync(LockOwner owner, DateTimeOffset now, CancellationToken cancellation) =>
+        new(_lock.HeartbeatAsync(owner, now, cancellation));
+
+    public ValueTask ReleaseAsync(LockOwner owner, CancellationToken cancellation) => new(_lock.ReleaseAsync(owner, cancellation));
+
+    /// <summary>Who changes the cluster now; null when nobody does.</summary>
+    public Task<string?> HolderAsync(DateTimeOffset now, CancellationToken cancellation) =>
+        _lock.HolderAsync(now, Lock.Expiry, cancellation);
+
+    public async ValueTask<RollRecord?> ReadRecordAsync(Goal goal, CancellationToken cancellation) =>
+        await _records.ReadAsync(RecordName.Roll, cancellation) is { } text ? RollRecordText.Read(goal, text) : null;
+
+    public async ValueTask WriteRecordAsync(Goal goal, RollRecord record, CancellationToken cancellation) =>
+        await _records.WriteAsync(RecordName.Roll, RollRecordText.Write(goal, record), cancellation);
+
+    /// <summary>What the last drain took; the default when there was none.</summary>
+    public async Task<DrainPace> ReadDrainPaceAsync(CancellationToken cancellation) =>
+        (await _records.ReadAsync(RecordName.LastDrain, cancellation))?.Split(' ') is [var size, "bytes", "in", var time, "s"]
+        && long.TryParse(size, out var bytes) && int.TryParse(time, out var seconds)
+            ? new(bytes, TimeSpan.FromSeconds(seconds))
+            : default;
+
+    /// <summary>Best effort: only plans read it.</summary>
+    public Task NoteDrainPaceAsync(DrainPace pace, CancellationToken cancellation) => AwsFailures.OrElse(
+        _ => default,
+        () => _records.WriteAsync(
+            RecordName.LastDrain, $"{pace.Bytes} bytes in {Math.Ceiling(pace.Took.TotalSeconds):0} s", cancellation));
+
+    public async ValueTask<string?> ReadBootstrappedAsync(CancellationToken cancellation) =>
+        await _records.ReadAsync(RecordName.Bootstrapped, cancellation) is { } value && value != TaskSecrets.NotBootstrapped
+            ? value
+            : null;
+
+    /// <returns>When the cluster was bootstrapped; null when it was not.</returns>
+    public async Task<DateTimeOffset?> BootstrappedAtAsync(CancellationToken cancellation) =>
+        await _records.FindAsync(RecordName.Bootstrapped, cancellation) is { LastModifiedDate: { } at } flag
+        && flag.Value != TaskSecrets.NotBootstrapped
+            ? new DateTimeOffset(at.ToUniversalTime())
+            : null;
+
+    public async ValueTask WriteBootstrappedAsync(string clusterUuid, CancellationToken cancellation) =>
+        await _records.WriteAsync(RecordName.Bootstrapped, clusterUuid, cancellation);
+
+    /// <summary>Creates the flag's parameter if it is missing, because ECS starts no task whose secret does not exist.</summary>
+    public async Task EnsureBootstrappedExistsAsync(CancellationToken cancellation)
+    {
+        if (await _records.ReadAsync(RecordName.Bootstrapped, cancellation) is null)
+        {
+            await _records.WriteAsync(RecordName.Bootstrapped, TaskSecrets.NotBootstrapped, cancellation, overwrite: false);
+        }
+    }
+
+    /// <summary>The cluster's data is gone: the next one of this name elects its first master anew, and has no earlier roll.</summary>
+    public async Task ForgetClusterAsync(CancellationToken cancellation)
+    {
+        await ForgetRecordsAsync(cancellation);
+        await _lock.BreakAsync(cancellation);
+    }
+
+    /// <summary>The same for whoever holds the lock, which stays.</summary>
+    internal async Task ForgetRecordsAsync(CancellationToken cancellation)
+    {
+        string[] records = [RecordName.Bootstrapped, RecordName.Roll, RecordName.LastDrain, RecordName.DeployedCommit, RecordName.Deployed];
+        foreach (var record in records) await _records.DeleteAsync(record, cancellation);
+    }
+
+    /// <summary>The generation of certificates that the slots should have; null when the cluster has no security.</summary>
+    public async Task<TlsState?> ReadTlsAsync(CancellationToken cancellation) =>
+        await _records.ReadAsync(RecordName.TlsState, cancellation) is { } text ? TlsState.Parse(text) : null;
+}

@@ -1,0 +1,69 @@
+using Quorum.Cluster.Security;
+using Quorum.Infra.Components;
+using Quorum.Provisioning;
+
+namespace Quorum.Secrets;
+
+/// <summary>Container variables that ECS fills from SSM. Holds only names, never values.</summary>
+/// <param name="Tls">Generation of trust and certificates; null when the cluster has no security.</param>
+public sealed record TaskSecrets(InfraOutputs Infra, TlsState? Tls)
+{
+    /// <summary>
+    /// Value of the bootstrapped flag before the cluster has formed, because SSM allows no empty values and ECS no missing parameter.
+    /// </summary>
+    public const string NotBootstrapped = "none";
+
+    public const string CertificateVariable = "QUORUM_TLS_CERT";
+    public const string SeedHostsVariable = "discovery.seed_hosts", InitialMastersVariable = "QUORUM_INITIAL_MASTER_NODES";
+
+    internal const string HttpsVariable = "QUORUM_HTTPS_CERT";
+
+    /// <summary>The entry point puts these into the keystore.</summary>
+    private const string KeystorePrefix = "QUORUM_KEYSTORE_";
+
+    private static readonly string[] RescueVariables = ["QUORUM_RESCUE_USER", "QUORUM_NEXT_RESCUE_USER"];
+
+    public SecureSettings Keystore { get; init; } = SecureSettings.None;
+
+    public bool HasTls => Tls is not null;
+
+    public static string BootstrappedParameter(string path) => $"{path}/bootstrapped";
+
+    public IEnumerable<KeyValuePair<string, string>> For(string slot)
+    {
+        yield return new("QUORUM_BOOTSTRAPPED", Arn(BootstrappedParameter(Infra.ParameterPath)));
+        if (Infra.MastersInParameters)
+        {
+            yield return new(SeedHostsVariable, Arn($"{Infra.ParameterPath}/{Discovery.SeedHosts}"));
+            yield return new(InitialMastersVariable, Arn($"{Infra.ParameterPath}/{Discovery.InitialMasters}"));
+        }
+        var names = new SecretNames(Infra.ParameterPath, Infra.ClusterName);
+        foreach (var setting in Keystore.Versions.Keys) yield return new(KeystorePrefix + setting, Arn($"{names.Keystore}/{setting}"));
+        if (Tls is null) yield break;
+        yield return new("ELASTIC_PASSWORD", Arn(names.ElasticPassword));
+        foreach (var (variable, generation) in RescueVariables.Zip(RescueLogin.Generations(Tls)))
+            yield return new(variable, Arn(RescueLogin.LineParameter(names, generation)));
+        yield return new("QUORUM_TLS_CA", Arn(names.TrustedCas));
+        yield return new(CertificateVariable, Arn(names.Certificate(Tls.Certificates, slot)));
+        yield return new("QUORUM_TLS_KEY", Arn(names.Key(Tls.Certificates, slot)));
+        if (Tls.Https is not { } https) yield break;
+        yield return new(HttpsVariable, Arn(names.HttpsCertificate(https)));
+        yield return new("QUORUM_HTTPS_KEY", Arn(names.HttpsKey(https)));
+    }
+
+    /// <summary>Says whether a variable holds a certificate or its key.</summary>
+    internal static bool IsOfACertificate(string variable) =>
+        variable.StartsWith("QUORUM_TLS_", StringComparison.Ordinal)
+        || variable.StartsWith("QUORUM_HTTPS_", StringComparison.Ordinal);
+
+    /// <summary>Returns the team's secure setting that a variable holds, or null for any other variable.</summary>
+    internal static string? SettingIn(string variable)
+    {
+        if (!variable.StartsWith(KeystorePrefix, StringComparison.Ordinal)) return null;
+
+        var setting = variable[KeystorePrefix.Length..];
+        return SecureSettings.IsQuorums(setting) ? null : setting;
+    }
+
+    private string Arn(string parameter) => Infra.ParameterArn(parameter);
+}

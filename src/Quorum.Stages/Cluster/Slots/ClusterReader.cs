@@ -1,0 +1,179 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
+using Quorum.Clients.Elasticsearch;
+using Quorum.Elasticsearch;
+using Quorum.Roll;
+using Quorum.Rollout;
+using Quorum.Rollout.Observing;
+
+namespace Quorum.Cluster.Slots;
+
+/// <summary>Reads everything from Elasticsearch that one decision needs. Optional parts that cannot be read are noted as missing.</summary>
+/// <param name="slotOfId">Node ids seen so far, because an absent node is named only by its id.</param>
+internal sealed class ClusterReader(
+    ElasticsearchClient client, Goal goal, ConcurrentDictionary<string, int> slotOfId, ShardTable table, DateTimeOffset at)
+{
+    private readonly List<string> _missing = [];
+
+    /// <returns>One cluster's view at one time, or a snapshot that says why there is none.</returns>
+    public async Task<ClusterSnapshot> ReadAsync(CancellationToken cancellation)
+    {
+        for (var tries = 1; ; tries++)
+        {
+            var snapshot = await ReadOnceAsync(cancellation);
+            if (snapshot.Unread is null || tries == ClusterAnswers.Tries) return snapshot;
+            await client.TurnToAnotherAsync(cancellation);
+        }
+    }
+
+    /// <inheritdoc cref="IElasticsearchPort.ReadSuppressionAsync"/>
+    public async Task<ClusterSnapshot> ReadSuppressionAsync(ClusterSnapshot unread, bool withAllocation, CancellationToken cancellation)
+    {
+        // Without a master nothing can be deleted, and each call would only wait for its timeout.
+        if (await client.WhyAwayAsync(cancellation) is not null) return unread;
+
+        return unread with
+        {
+            ShutdownRecords = RecordsOf(await Optional("node shutdown", client.ShutdownsAsync(cancellation))),
+            Allocation = withAllocation ? AllocationOf(await client.SettingsAsync(cancellation)) : unread.Allocation,
+        };
+    }
+
+    private async Task<ClusterSnapshot> ReadOnceAsync(CancellationToken cancellation)
+    {
+        _missing.Clear();
+        // All at once, so that the answers describe nearly the same moment.
+        var healthRead = client.MastersHealthAsync(cancellation);
+        var nodesRead = client.NodeListAsync(cancellation);
+        var tableRead = table.ReadAsync(client, goal, cancellation);
+        var settingsRead = client.SettingsAsync(cancellation);
+        var statsRead = Optional("disk", client.StatsAsync(cancellation)!);
+        var shutdownsRead = Optional("node shutdown", client.ShutdownsAsync(cancellation));
+        var snapshots = client.RunningSnapshotsAsync(cancellation);
+        var lifecycle = Optional("index lifecycle", client.IlmStepsAsync(cancellation));
+        await Task.WhenAll(healthRead, nodesRead, tableRead, settingsRead, statsRead, shutdownsRead, snapshots, lifecycle);
+        var ((health, reachedMaster), (layout, shards, gaveTable), settings) = (await healthRead, await tableRead, await settingsRead);
+        var (nodes, total) = await nodesRead;
+        var (voting, stats, shutdowns) = (layout.Voting, await statsRead, await shutdownsRead);
+        var answers = new ClusterAnswers(
+            [voting.ClusterUuid, client.MembersCluster], layout.MasterId, [.. nodes.Select(node => node.Id)],
+            [total, health.NumberOfNodes, layout.NumberOfNodes])
+        {
+            IsTableConfirmed = gaveTable == reachedMaster,
+        };
+        if (answers.Disagreement is { } why) return ClusterSnapshot.Unreachable(at, why, goal.Slots.Length);
+
+        var views = Views(nodes, stats, settings);
+        var (voters, foreign, absent) = Voters(voting.LastCommitted, views);
+        return new ClusterSnapshot
+        {
+            At = at,
+            Missing = [.. _missing.Order(StringComparer.Ordinal)],
+            // A 7.x master may not know shutdown records that a newer node offers: it would refuse them.
+            ShutdownRecordsUsable = shutdowns is not null
+                && nodes.Select(node => ElasticsearchVersion.Parse(node.Version).Major).Distinct().Count() <= 1,
+            ClusterUuid = voting.ClusterUuid is "_na_" ? "" : voting.ClusterUuid,
+            Health = health.Status,
+            Initializing = health.InitializingShards,
+            Relocating = health.RelocatingShards,
+            InFlightFetches = health.NumberOfInFlightFetch,
+            PendingTasks = health.NumberOfPendingTasks,
+            Nodes = [.. views],
+            Joined = SlotSet.Of([.. Enumerable.Range(0, views.Length).Where(slot => views[slot] is not null)]),
+            Shards = shards,
+            ElectedMaster = ShardTable.SlotOf(goal, layout.Master),
+            Voters = voters,
+            ForeignVoters = foreign,
+            AbsentVoters = absent,
+            VotingExclusions = [.. voting.Exclusions],
+            ShutdownRecords = RecordsOf(shutdowns),
+            Allocation = AllocationOf(settings),
+            StuckSettings =
+            [
+                .. from name in settings.Persistent.Keys.Union(settings.Transient.Keys)
+                   where name.Split('.') is ["cluster", "routing", "allocation", "require" or "include" or "exclude", ..]
+                   where settings.Given(name) is { Length: > 0 }
+                   select $"{name}={settings.Given(name)}",
+            ],
+            MostPerNode = ShardTable.Limit(settings.Effective($"cluster.{ShardTable.MostPerNode}")),
+            SnapshotsInFlight = (await snapshots).Count,
+            Unsaved = Unsaved(await snapshots),
+            Shrinking =
+            [
+                .. (await lifecycle ?? [])
+                    .Where(step => step.Action == "shrink" && step.Step is not ("complete" or null))
+                    .Select(step => step.Index),
+            ],
+        };
+    }
+
+    private ImmutableArray<Rollout.ShutdownRecord> RecordsOf(IReadOnlyList<Elasticsearch.ShutdownRecord>? shutdowns) =>
+    [
+        .. (shutdowns ?? []).Select(record => new Rollout.ShutdownRecord(
+            record.NodeId, slotOfId.GetValueOrDefault(record.NodeId, ClusterSnapshot.Foreign), record.Type, record.Reason)),
+    ];
+
+    private static AllocationEnable AllocationOf(ClusterSettings settings) => settings.Effective("cluster.routing.allocation.enable") switch
+    {
+        "primaries" => AllocationEnable.Primaries,
+        "new_primaries" => AllocationEnable.NewPrimaries,
+        "none" => AllocationEnable.None,
+        _ => AllocationEnable.All,
+    };
+
+    private static HashSet<(string, int)>? Unsaved(IReadOnlyList<RunningSnapshot> snapshots) =>
+        snapshots.Any(snapshot => snapshot.Unsaved is null) ? null : [.. snapshots.SelectMany(snapshot => snapshot.Unsaved!)];
+
+    private NodeView?[] Views(IReadOnlyList<NodeInfo> nodes, IReadOnlyList<NodeStats>? stats, ClusterSettings settings)
+    {
+        var low = DiskWatermark.Low(settings);
+        var views = new NodeView?[goal.Slots.Length];
+        foreach (var node in nodes)
+        {
+            var slot = slotOfId[node.Id] = ShardTable.SlotOf(goal, node.Name);
+            if (slot < 0) continue;
+            var disk = stats?.FirstOrDefault(each => each.Name == node.Name);
+            views[slot] = new NodeView(
+                node.Id, node.Name, node.Ip, ElasticsearchVersion.Parse(node.Version), Roles.Reported(node.Roles),
+                (disk?.DiskUsedPercent ?? double.NaN) / 100, node.Started, low.ShareOn(disk))
+            {
+                Attributes = node.Attributes,
+                CopyRate = CopyRate.Of(node, settings),
+            };
+        }
+        return views;
+    }
+
+    private (SlotSet Voters, int Foreign, int Absent) Voters(IReadOnlyList<string> ids, NodeView?[] views)
+    {
+        var (voters, foreign, absent) = (SlotSet.Empty, 0, 0);
+        foreach (var id in ids)
+        {
+            // A slot that runs as another node by now does not vote for the one that it was.
+            if (!slotOfId.TryGetValue(id, out var slot) || (slot >= 0 && views[slot] is { } now && now.Id != id)) absent++;
+            else if (slot >= 0) voters |= SlotSet.Of(slot);
+            else foreign++;
+        }
+        return (voters, foreign, absent);
+    }
+
+    /// <summary>Reads an optional part, and notes it as missing when it cannot be read.</summary>
+    private async Task<T?> Optional<T>(string what, Task<T?> read) where T : class
+    {
+        try
+        {
+            if (await read is { } found) return found;
+            Note("this Elasticsearch does not have it");
+        }
+        catch (ElasticsearchException e) when ((int?)e.Status is >= 400 and < 500 or 501)
+        {
+            Note(e.Message);
+        }
+        return null;
+
+        void Note(string why)
+        {
+            lock (_missing) _missing.Add($"{what}: {why}");
+        }
+    }
+}

@@ -1,0 +1,137 @@
+using System.Collections.Concurrent;
+using Quorum.Cluster.Slots;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Rollout;
+using Quorum.Rollout.Driving;
+
+namespace Quorum.Roll;
+
+/// <summary>Elasticsearch behind <see cref="IElasticsearchPort"/>, over the typed client.</summary>
+/// <param name="addresses">
+/// Returns each slot's base address, in the goal's order; called before each read, because instances change.
+/// </param>
+/// <param name="connect">Makes a client for some nodes, and decides how calls reach them.</param>
+public sealed class ElasticsearchAdapter(
+    Func<CancellationToken, ValueTask<IReadOnlyList<Uri>>> addresses,
+    Func<IReadOnlyList<Uri>, ElasticsearchClient> connect,
+    IClock clock
+) : IElasticsearchPort
+{
+    private const string AllocationEnableName = "cluster.routing.allocation.enable";
+
+    private readonly ConcurrentDictionary<string, int> _slotOfId = new(StringComparer.Ordinal);
+    private readonly ShardTable _table = new();
+    private IReadOnlyList<Uri> _nodes = [];
+    private ElasticsearchClient? _client;
+
+    /// <summary>Null for a plain roll.</summary>
+    internal ShardNeeds? Needs { get; init; }
+
+    /// <summary>A slot's address by its name, null when it has none. Needed where the addresses are not exactly the goal's.</summary>
+    internal Func<string, CancellationToken, Task<Uri?>>? AddressOf { get; init; }
+
+    public async ValueTask<ClusterSnapshot> ReadAsync(Goal goal, EcsSnapshot ecs, CancellationToken cancellation)
+    {
+        var at = clock.Now;
+        try
+        {
+            var nodes = await addresses(cancellation);
+            if (nodes.Count == 0) return ClusterSnapshot.Unreachable(at, "no slot has an address yet", goal.Slots.Length);
+            if (_client is null || !nodes.SequenceEqual(_nodes)) (_nodes, _client) = (nodes, connect(nodes));
+            var cluster = await ReadAsync(_client, goal, at, cancellation);
+            return Needs is null ? cluster : await Needs.AddAsync(cluster, ecs, _client, cancellation);
+        }
+        catch (Exception e) when (e is ElasticsearchException or TransientPortException)
+        {
+            return ClusterSnapshot.Unreachable(at, e.Message, goal.Slots.Length);
+        }
+    }
+
+    /// <summary>
+    /// Without an elected master each call waits until its time is up, at one node after the other. So when it takes long, the nodes are
+    /// asked whether there is one: people must learn within seconds what is wrong.
+    /// </summary>
+    private async Task<ClusterSnapshot> ReadAsync(ElasticsearchClient client, Goal goal, DateTimeOffset at, CancellationToken cancellation)
+    {
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        try
+        {
+            var reading = new ClusterReader(client, goal, _slotOfId, _table, at).ReadAsync(stop.Token);
+            await Task.WhenAny(reading, clock.Delay(client.ShortTime, stop.Token));
+            return reading.IsCompletedSuccessfully || await client.WhyAwayAsync(cancellation) is not { } why
+                ? await reading
+                : ClusterSnapshot.Unreachable(at, why, goal.Slots.Length);
+        }
+        finally
+        {
+            await stop.CancelAsync();
+        }
+    }
+
+    async ValueTask<ClusterSnapshot> IElasticsearchPort.ReadSuppressionAsync(
+        Goal goal, ClusterSnapshot unread, bool withAllocation, CancellationToken cancellation)
+    {
+        if (_client is null) return unread;
+
+        var reader = new ClusterReader(_client, goal, _slotOfId, _table, unread.At);
+        var found = unread;
+        await Sorted(async _ => found = await reader.ReadSuppressionAsync(unread, withAllocation, cancellation));
+        return found;
+    }
+
+    public async ValueTask<string?> ClusterOfAsync(Goal goal, int slot, CancellationToken cancellation)
+    {
+        var node = AddressOf is null
+            ? (await addresses(cancellation)).ElementAtOrDefault(slot)
+            : await AddressOf(goal.Slots[slot].Name, cancellation);
+        return node is null ? null : await connect([node]).ClusterOfAsync(node, cancellation);
+    }
+
+    public ValueTask PutRestartRecordAsync(string nodeId, string reason, TimeSpan allocationDelay, CancellationToken cancellation) =>
+        Sorted(client => client.PutRestartAsync(nodeId, reason, allocationDelay, cancellation));
+
+    public ValueTask DeleteShutdownRecordAsync(string nodeId, CancellationToken cancellation) =>
+        Sorted(client => client.DeleteShutdownAsync(nodeId, cancellation));
+
+    public ValueTask SetAllocationPrimariesAsync(bool primaries, CancellationToken cancellation) =>
+        Sorted(client =>
+            client.PutSettingsAsync(
+                new Dictionary<string, string?> { [AllocationEnableName] = primaries ? "primaries" : null }, cancellation));
+
+    public ValueTask FlushAsync(CancellationToken cancellation) => Sorted(client => client.FlushAsync(cancellation));
+
+    public ValueTask RetryFailedCopiesAsync(CancellationToken cancellation) =>
+        Sorted(client => client.RetryFailedCopiesAsync(cancellation));
+
+    ValueTask IElasticsearchPort.CancelArrivalAsync(string index, int shard, string nodeId, CancellationToken cancellation) =>
+        Sorted(client => client.CancelArrivalAsync(index, shard, nodeId, cancellation));
+
+    async ValueTask<IReadOnlyDictionary<string, WorkDone>> IElasticsearchPort.WorkDoneAsync(CancellationToken cancellation)
+    {
+        List<(string Name, WorkDone Done)> work = [];
+        await Sorted(async client =>
+        {
+            var (recoveries, snapshots) = (client.RecoveriesAsync(cancellation), client.RunningSnapshotsAsync(cancellation));
+            await Task.WhenAll(recoveries, snapshots);
+            foreach (var each in await recoveries)
+                work.Add((each.ShardName, new(each.BytesRecovered, each.Bytes, each.TranslogOpsRecovered)));
+            foreach (var each in await snapshots) work.Add((each.Name, new(each.Copied, each.Bytes)));
+        });
+        return work.AggregateBy(each => each.Name, default(WorkDone), (sum, each) => sum.Plus(each.Done)).ToDictionary();
+    }
+
+    /// <summary>Makes a call on the nodes that were read last, with the exceptions of a port.</summary>
+    internal async ValueTask Sorted(Func<ElasticsearchClient, Task> call)
+    {
+        var client = _client ?? throw new TransientPortException("Elasticsearch was not read yet");
+        try
+        {
+            await call(client);
+        }
+        catch (ElasticsearchException e)
+        {
+            throw e.IsTemporary ? new TransientPortException(e.Message, e) : new RefusedPortException(e.Message, e);
+        }
+    }
+}

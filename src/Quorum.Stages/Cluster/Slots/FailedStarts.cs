@@ -1,0 +1,101 @@
+using System.Collections.Concurrent;
+using Amazon.ECS.Model;
+using Quorum.Aws;
+using Quorum.Clients.Aws;
+using Quorum.Clients.Logs;
+using Quorum.Foundation;
+using Quorum.Logs;
+using Quorum.Roll;
+using Quorum.Rollout;
+
+namespace Quorum.Cluster.Slots;
+
+/// <summary>
+/// Finds out why a slot does not start. ECS tells an exit code, or that some attribute is missing, and no more. Best
+/// effort: a roll never fails because an explanation cannot be read.
+/// </summary>
+internal sealed class FailedStarts(EcsClusterReader cluster, SlotLogs logs, IClock clock)
+{
+    private const int Terminated = 143;
+    private const string Requirements = "met all of its requirements.", NoInstance = "the slot has no ACTIVE instance";
+
+    /// <summary>A task's last lines may reach CloudWatch Logs after ECS has told its end.</summary>
+    private static readonly TimeSpan LogIsWhole = TimeSpan.FromSeconds(15);
+
+    private static readonly TimeSpan FirstWait = TimeSpan.FromSeconds(3), Pause = TimeSpan.FromSeconds(1);
+
+    private readonly ConcurrentDictionary<string, (string? Cause, bool IsFinal)> _byTask = new(StringComparer.Ordinal);
+
+    public async Task<SlotService> ExplainAsync(Service service, SlotService view, CancellationToken cancellation)
+    {
+        var waitsForTask = view is { Desired: > 0, LiveTasks: 0 };
+        var placementEvent = waitsForTask ? PlacementEvent(service, view) : null;
+        if (placementEvent is not null)
+        {
+            var missing = await AwsFailures.OrElse(_ => null, () => MissingAsync(service, cancellation));
+
+            // The adapter's list of instances is some seconds old. By that list, the roll would blame the new revision.
+            if (missing == NoInstance) view = view with { InstanceReady = false, ReadyInstance = null };
+            return view with { Unplaced = missing ?? placementEvent };
+        }
+
+        if (view.LastFailure is not { } failure) return view;
+
+        // A process that is killed logs no cause.
+        if (failure.ExitCode is null or 0 or Terminated or StopView.Killed) return view;
+        if (failure.StoppedAt < view.DeploymentStarted) return view;
+
+        var cause = await CauseAsync(service.ServiceName, failure, cancellation);
+        return cause is null ? view : view with { LastFailure = failure with { Reason = cause } };
+    }
+
+    /// <returns>What ECS said of its last try, if that ended without a task.</returns>
+    private static string? PlacementEvent(Service service, SlotService view)
+    {
+        var last = service.Events?
+            .Where(each => each.Message.Contains("unable to place a task", StringComparison.Ordinal))
+            .MaxBy(each => each.CreatedAt);
+        if (last?.CreatedAt is null) return null;
+
+        var at = last.CreatedAt.Value.ToUniversalTime();
+        if (at < view.DeploymentStarted || at < view.LastFailure?.StoppedAt) return null;
+
+        var afterRequirements = last.Message.Split(Requirements)[^1];
+        return afterRequirements.Split("For more information")[0].Trim(' ', '.');
+    }
+
+    private async Task<string?> MissingAsync(Service service, CancellationToken cancellation)
+    {
+        var instances = await cluster.InstancesAsync(cancellation);
+        var instance = instances.FirstOrDefault(
+            each => each.Status == "ACTIVE" && EcsClusterReader.SlotOf(each) == service.ServiceName);
+        if (instance is null) return NoInstance;
+
+        var definition = await cluster.DefinitionAsync(service.TaskDefinition, cancellation);
+        var required = (definition?.RequiresAttributes ?? []).Select(each => each.Name);
+        var missing = required.Except(instance.Attributes.Select(each => each.Name)).ToList();
+        if (missing.Count == 0) return null;
+
+        return $"the agent of {instance.Ec2InstanceId} has not registered {Words.List(missing)}";
+    }
+
+    private async Task<string?> CauseAsync(string slot, StopView failure, CancellationToken cancellation)
+    {
+        var stream = $"{slot}/{TaskDefinitionSpec.ContainerName}/{failure.TaskArn.Split('/')[^1]}";
+
+        // The roll may turn back as soon as it hears of this task, so the first time is worth a short wait.
+        var limit = _byTask.TryGetValue(failure.TaskArn, out var known) ? TimeSpan.Zero : FirstWait;
+        if (known.IsFinal) return known.Cause;
+
+        await foreach (var _ in new Wait($"the last log lines of {slot}", limit, Pause, clock).LooksAsync(cancellation))
+        {
+            var isWhole = clock.Now - failure.StoppedAt > LogIsWhole;
+            var lines = await AwsFailures.OrElse<IReadOnlyList<string>>(
+                _ => [], () => logs.TailAsync(stream, cancellation));
+            known = (LastWords.Cause(lines) ?? known.Cause, isWhole);
+            _byTask[failure.TaskArn] = known;
+            if (known.Cause is not null || isWhole) break;
+        }
+        return known.Cause;
+    }
+}

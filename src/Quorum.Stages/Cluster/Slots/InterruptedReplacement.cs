@@ -1,0 +1,70 @@
+using Quorum.Clients.Aws;
+using Quorum.Foundation;
+using Quorum.Rollout;
+
+namespace Quorum.Cluster.Slots;
+
+/// <summary>
+/// Finishes the replacement of an instance that an interrupted roll has begun, before any command starts that slot. Otherwise the
+/// slot would fail for lack of an instance, or start on a Spot instance that Auto Scaling is about to terminate.
+/// </summary>
+internal sealed class InterruptedReplacement(RollSite site, SpotSlots spot, Policy policy, IClock clock)
+{
+    private Goal Present => site.Present;
+
+    public async Task FinishAsync(CancellationToken cancellation)
+    {
+        // An outage of SSM must not keep a slot from starting.
+        var replaced = await AwsFailures.OrElse(_ => [], () => StoppedForReplacementAsync(cancellation));
+        if (replaced.Count == 0) return;
+
+        await AwsFailures.Explain(
+            "The interrupted replacement of an instance could not be finished",
+            "autoscaling:DescribeAutoScalingGroups, ec2:DescribeInstances, ec2:TerminateInstances",
+            async () =>
+            {
+                var terminated = await TerminateSwitchedAsync(replaced, cancellation);
+                return await AwaitSuccessorsAsync(replaced, terminated, cancellation);
+            });
+    }
+
+    /// <returns>The id of the instance that the roll was replacing, by the slot's index.</returns>
+    private async Task<Dictionary<int, string>> StoppedForReplacementAsync(CancellationToken cancellation)
+    {
+        var record = await site.Store.ReadRecordAsync(Present, cancellation);
+        if (record is null or { End: RollEnd.Completed } || record.Replaced.All(id => id is null)) return [];
+
+        var services = (await site.Ecs.ReadAsync(Present, cancellation)).Slots;
+        var stopped = Present.All.Where(slot => record.ReplacedOf(slot) is not null && services[slot] is { Desired: 0, LiveTasks: 0 });
+        return stopped.AsEnumerable().ToDictionary(slot => slot, slot => record.ReplacedOf(slot)!);
+    }
+
+    private async Task<List<string>> TerminateSwitchedAsync(Dictionary<int, string> replaced, CancellationToken cancellation)
+    {
+        var onSpot = await spot.FindAsync(cancellation);
+        var switched = onSpot.Where(slot => !slot.Group.LaunchesSpot && replaced.ContainsKey(Present.IndexOf(slot.Name)));
+        var instances = switched.SelectMany(slot => slot.SpotInstances).ToList();
+        foreach (var id in instances) await site.Instances.TerminateAsync(id, cancellation);
+        return instances;
+    }
+
+    /// <summary>If no instance comes in time, the command that starts the slot reports it.</summary>
+    private ValueTask<bool> AwaitSuccessorsAsync(
+        Dictionary<int, string> replaced, List<string> terminated, CancellationToken cancellation)
+    {
+        var slots = Present.All.Where(replaced.ContainsKey);
+        var wait = new Wait($"the new instance of {Present.Names(slots)}", policy.InstanceBudget, policy.Poll.Longest, clock);
+        return wait.UntilAsync(HaveComeAsync, cancellation);
+
+        async Task<bool> HaveComeAsync()
+        {
+            var instances = await site.Instances.ReadAsync(Present, cancellation);
+            var services = (await site.Ecs.ReadAsync(Present, cancellation)).Slots;
+
+            // A slot keeps its former instance when the roll was interrupted before it changed anything.
+            return slots.All(slot => instances.OnlyOf(slot)?.Id is { } id
+                && !terminated.Contains(id)
+                && (id == services[slot].ReadyInstance || id == replaced[slot]));
+        }
+    }
+}

@@ -1,0 +1,50 @@
+using Quorum.Elasticsearch;
+using Quorum.Roll;
+using Quorum.Rollout;
+using Quorum.Rollout.Reshaping;
+
+namespace Quorum.Cluster.Slots;
+
+/// <summary>Implements <see cref="IReshapePort"/> with Elasticsearch and ECS.</summary>
+internal sealed class ReshapeAdapter(ElasticsearchAdapter elasticsearch, EcsAdapter ecs) : IReshapePort
+{
+    public ValueTask PutRemoveRecordAsync(string nodeId, string reason, CancellationToken cancellation) =>
+        elasticsearch.Sorted(client => client.PutRemovalAsync(nodeId, reason, cancellation));
+
+    public ValueTask SetExcludedNamesAsync(IReadOnlyList<string> names, CancellationToken cancellation) =>
+        elasticsearch.Sorted(async client =>
+        {
+            var configured = await client.ConfiguredExcludedNamesAsync(cancellation);
+            await client.ChangeExcludedNamesAsync(before => KeepingConfigured(configured, before, names), cancellation);
+        });
+
+    public ValueTask ExcludeFromVotingAsync(IReadOnlyList<string> names, CancellationToken cancellation) =>
+        elasticsearch.Sorted(client => client.ExcludeFromVotingAsync(names, cancellation));
+
+    public ValueTask ClearVotingExclusionsAsync(CancellationToken cancellation) =>
+        elasticsearch.Sorted(client => client.ClearVotingExclusionsAsync(cancellation));
+
+    public ValueTask DeleteServiceAsync(string slot, CancellationToken cancellation) =>
+        ecs.DeleteAsync(slot, cancellation);
+
+    public async ValueTask<string> ExplainAsync(
+        ShardView shard, bool primary, string node, CancellationToken cancellation)
+    {
+        var why = "";
+        await elasticsearch.Sorted(
+            async client => why = await client.WhyStuckAsync(shard.Index, shard.Number, primary, node, cancellation));
+        return why;
+    }
+
+    /// <summary>
+    /// The cluster setting <see cref="ElasticsearchClient.ExcludedNames"/> hides the one in <c>elasticsearch.yml</c>. So it
+    /// repeats the configured names during a drain, and is reset when only they are left.
+    /// </summary>
+    private static IEnumerable<string> KeepingConfigured(string[] configured, string[] before, IReadOnlyList<string> wanted)
+    {
+        var areOnlyConfiguredLeft = wanted.SequenceEqual(configured.Except(Marks.Ours(before)));
+        if (wanted is [] || areOnlyConfiguredLeft) return [];
+
+        return before is [] ? configured.Union(wanted) : wanted;
+    }
+}

@@ -1,0 +1,28 @@
+using Amazon.ECS.Model;
+using Quorum.Roll;
+using Quorum.Rollout;
+
+namespace Quorum.Cluster.Slots;
+
+/// <summary>
+/// Finds changes of master and data roles. A plain roll must never make one: it moves neither copies nor votes first.
+/// </summary>
+internal static class RoleChanges
+{
+    /// <returns>Null when the revision does not exist.</returns>
+    public static SlotRoles? RolesOf(TaskDefinition? revision)
+    {
+        var container = TaskDefinitionSpec.ContainerOf(revision);
+        if (container is null) return null;
+
+        var roles = container.Environment?.Find(variable => variable.Name == "node.roles");
+        return Roles.Parse(roles?.Value.Split(',') ?? []);
+    }
+
+    public static bool Differ(SlotRoles? one, SlotRoles? other) =>
+        one.HasValue && other.HasValue && one.Value.Duties() != other.Value.Duties();
+
+    /// <summary>Returns the slots whose service does not have the goal's roles yet.</summary>
+    public static SlotSet Pending(Goal goal, EcsSnapshot ecs) => goal.All.Where(slot =>
+        ecs.Slots[slot] is { Exists: true } service && Differ(service.Roles, goal.Slots[slot].Roles));
+}

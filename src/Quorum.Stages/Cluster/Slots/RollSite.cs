@@ -1,0 +1,360 @@
+using Quorum.Aws;
+using Quorum.Clients.Aws;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Provisioning;
+using Quorum.Registry;
+using Quorum.Roll;
+using Quorum.Rollout;
+using Quorum.Rollout.Reshaping;
+using Quorum.Secrets;
+using Quorum.Settings;
+
+namespace Quorum.Cluster.Slots;
+
+/// <summary>What a roll needs from AWS: where the slots are, and which revision each should have.</summary>
+/// <param name="named">Gives the slots whose names may be looked up.</param>
+internal sealed class RollSite(
+    AwsClients aws, QuorumSettings settings, InfraOutputs infra, IClock clock,
+    Func<CancellationToken, Task<IReadOnlyList<SlotOutputs>>> named)
+{
+    /// <summary>Addresses change only when an instance is replaced, so they are cached for this long.</summary>
+    private static readonly TimeSpan AddressLife = TimeSpan.FromSeconds(30);
+
+    private readonly EcsClusterReader _cluster = new(aws.Ecs, settings.EcsClusterName);
+    private readonly TaskDefinitions _definitions = new(aws.Ecs, new(aws.Ecs, settings.EcsClusterName));
+    private Dictionary<string, string> _addresses = [];
+    private DateTimeOffset _addressesAt = DateTimeOffset.MinValue;
+    private bool? _tls;
+
+    public EcsAdapter Ecs { get; } = new(aws.Ecs, settings.EcsClusterName, new(aws.Logs, infra.LogGroup, clock), clock);
+
+    public Ec2Instances Instances { get; } = new(aws.Ec2, infra.ClusterName, clock);
+
+    public SsmRollStore Store { get; } = new(aws.Ssm, infra.ParameterPath) { Lock = RollPolicies.For(settings).Lock };
+
+    /// <param name="shape">Null for a plain roll.</param>
+    public ElasticsearchAdapter Elasticsearch(Func<IReadOnlyList<Uri>, ElasticsearchClient> connect, Shape? shape = null) =>
+        new(NodesAsync, connect, clock)
+        {
+            Needs = shape is null ? null : new(shape),
+            AddressOf = async (name, cancellation) =>
+                (await NodesAsync(infra.Slots.Where(slot => slot.Name == name), cancellation)).SingleOrDefault(),
+        };
+
+    /// <param name="version">Of Elasticsearch, in the image.</param>
+    /// <param name="register">False: writes nothing; a slot that needs a new revision gets a placeholder as its target.</param>
+    /// <param name="renewal">For a plan: the renewal of the certificates that the deployment would note first.</param>
+    /// <param name="types">The instance type that a slot's task is made for. Without one, it fits the present and the next type.</param>
+    public Task<Goal> GoalAsync(
+        PushedImage image, string version, bool register, CancellationToken cancellation, string? renewal = null,
+        IReadOnlyDictionary<string, string>? types = null) => AwsFailures.Explain(
+        "The task definitions could not be registered", "ecs:*TaskDefinition, ssm:*Parameter, iam:PassRole", async () =>
+    {
+        if (register) await Store.EnsureBootstrappedExistsAsync(cancellation);
+        var tls = await Store.ReadTlsAsync(cancellation);
+        if (tls is not null && renewal is not null) tls = tls with { Renewal = renewal };
+        _tls = tls is not null;
+        var parsed = ElasticsearchVersion.Parse(version);
+        var keystore = await KeystoreAsync(parsed, cancellation);
+        var spec = new TaskDefinitionSpec(
+            settings with { ElasticsearchVersion = version }, infra, image, new TaskSecrets(infra, tls) { Keystore = keystore });
+        var current = await CurrentAsync(cancellation);
+        var addresses = settings.Cloud == CloudKind.Local ? await AddressesAsync(cancellation) : [];
+        var instances = await TypesAsync(cancellation);
+        var revisions = await SideBySide.ReadAsync(infra.Slots.Where(slot => !slot.Leaving), async slot =>
+        {
+            // A changed instance type comes with the next instance: until then the task must fit the present one, afterwards the next.
+            var type = types?.GetValueOrDefault(slot.Name) ?? TaskDefinitionSpec.Smallest([slot.InstanceType, .. instances[slot.Name]]);
+            var wanted = spec.For(slot with { InstanceType = type }, slot.Address ?? addresses.GetValueOrDefault(slot.Name));
+            return (slot, wanted, await _definitions.FindAsync(wanted, current.GetValueOrDefault(slot.Name), cancellation));
+        }, cancellation);
+        var slots = new List<RollSlot>();
+        foreach (var (slot, wanted, found) in revisions)
+        {
+            var arn = found ?? (register ? await _definitions.RegisterAsync(wanted, cancellation) : $"{wanted.Family}:(new revision)");
+            slots.Add(
+                new RollSlot(slot.Name, slot.Zone, Roles.Parse(slot.Roles), arn, image.Digest, parsed) { IsBalanced = slot.Balanced });
+        }
+        return new Goal(infra.ClusterName, slots);
+    });
+
+    /// <summary>Names the secure settings that some slot's revision lacks, or has in another version.</summary>
+    public async Task<SortedSet<string>> ChangedSecureSettingsAsync(CancellationToken cancellation)
+    {
+        var keystore = await KeystoreAsync(ElasticsearchVersion.Parse(settings.ElasticsearchVersion), cancellation);
+        var changed = new SortedSet<string>(StringComparer.Ordinal);
+        foreach (var revision in (await CurrentAsync(cancellation)).Values)
+        {
+            var variables = TaskDefinitionSpec.ContainerOf(await _cluster.DefinitionAsync(revision, cancellation))?.Environment;
+            changed.UnionWith(keystore.ChangedSince(variables?.Find(variable => variable.Name == SecureSettings.Variable)?.Value));
+        }
+
+        return changed;
+    }
+
+    /// <summary>Returns the removed secure settings that each slot's revision still has. Slots without any are left out.</summary>
+    public Task<Dictionary<string, List<string>>> RemovedSecureSettingsAsync(CancellationToken cancellation) => AwsFailures.Explain(
+        "The services' revisions could not be read", "ecs:Describe*", async () =>
+    {
+        var keystore = await KeystoreAsync(ElasticsearchVersion.Parse(settings.ElasticsearchVersion), cancellation);
+        var slots = new Dictionary<string, List<string>>();
+        foreach (var (slot, revision) in await CurrentAsync(cancellation))
+        {
+            var needed = await SecureSettingsOfAsync(revision, cancellation);
+            var removed = needed.Except(keystore.Versions.Keys).ToList();
+            if (removed.Count > 0) slots[slot] = removed;
+        }
+
+        return slots;
+    });
+
+    /// <summary>Takes the removed secure settings out of a goal that is made of the slots' present revisions.</summary>
+    public Task<Goal> WithoutRemovedSecureSettingsAsync(Goal goal, CancellationToken cancellation) => AwsFailures.Explain(
+        "The task definitions could not be registered", "ecs:*TaskDefinition, iam:PassRole", async () =>
+    {
+        var removed = await RemovedSecureSettingsAsync(cancellation);
+        var slots = new List<RollSlot>();
+        foreach (var slot in goal.Slots)
+        {
+            var target = removed.TryGetValue(slot.Name, out var names)
+                ? await _definitions.WithoutSecureSettingsAsync(slot.Target!, names, goal.ClusterName, slot.Name, cancellation)
+                : slot.Target;
+            slots.Add(slot with { Target = target });
+        }
+
+        return new Goal(goal.ClusterName, slots);
+    });
+
+    /// <summary>Names the team's secure settings that the goal's revisions need to start.</summary>
+    public Task<SortedSet<string>> SecureSettingsOfAsync(Goal goal, CancellationToken cancellation) => AwsFailures.Explain(
+        "The task definitions could not be read", "ecs:DescribeTaskDefinition", async () =>
+    {
+        var needed = new SortedSet<string>(StringComparer.Ordinal);
+        foreach (var revision in goal.Slots.Select(slot => slot.Target).OfType<string>())
+            needed.UnionWith(await SecureSettingsOfAsync(revision, cancellation));
+
+        return needed;
+    });
+
+    private async Task<List<string>> SecureSettingsOfAsync(string revision, CancellationToken cancellation)
+    {
+        var secrets = TaskDefinitionSpec.ContainerOf(await _cluster.DefinitionAsync(revision, cancellation))?.Secrets ?? [];
+        return [.. secrets.Select(secret => TaskSecrets.SettingIn(secret.Name)).OfType<string>()];
+    }
+
+    private Task<SecureSettings> KeystoreAsync(ElasticsearchVersion version, CancellationToken cancellation) =>
+        SecureSettings.ReadAsync(new(aws.Ssm, Redaction.Shared), new(infra.ParameterPath, infra.ClusterName), version, cancellation);
+
+    /// <summary>A goal that changes nothing, for observing the cluster.</summary>
+    public Goal Present { get; } = new(
+        infra.ClusterName,
+        infra.Slots.Select(slot => new RollSlot(slot.Name, slot.Zone, Roles.Parse(slot.Roles), null, "", ElasticsearchVersion.Unknown)
+        {
+            IsBalanced = slot.Balanced,
+        }));
+
+    /// <inheritdoc cref="TaskDefinitions.WithActiveRevisionsAsync"/>
+    public Task<Goal> WithActiveRevisionsAsync(Goal goal, bool register, CancellationToken cancellation) => AwsFailures.Explain(
+        "The earlier task definitions could not be registered again", "ecs:*TaskDefinition, iam:PassRole",
+        () => _definitions.WithActiveRevisionsAsync(goal, register, cancellation));
+
+    /// <summary>Slot → a revision that names the present certificates, and is like that of its service in all else.</summary>
+    /// <param name="renewal">Labels the revisions. Renewed certificates keep their names, so only a new label restarts a slot.</param>
+    public Task<Dictionary<string, string>> WithPresentCertificatesAsync(
+        TlsState tls, CancellationToken cancellation, string? renewal = null) =>
+        AwsFailures.Explain("The task definitions could not be registered", "ecs:*TaskDefinition, iam:PassRole", async () =>
+    {
+        var revisions = new Dictionary<string, string>();
+        foreach (var (slot, revision) in await CurrentAsync(cancellation))
+            revisions[slot] = await _definitions.WithCertificatesAsync(revision, new(infra, tls), slot, renewal, cancellation);
+
+        return revisions;
+    });
+
+    /// <summary>These slots with a copy of their present revision, and all others as they are.</summary>
+    /// <param name="restart">Tells this restart from any other. A slot that runs its copy is done.</param>
+    public Task<Goal> RestartGoalAsync(SlotSet slots, string restart, bool register, CancellationToken cancellation) => AwsFailures.Explain(
+        "The task definitions could not be registered", "ecs:*TaskDefinition, iam:PassRole", async () =>
+    {
+        var now = (await Ecs.ReadAsync(Present, cancellation)).Slots;
+        if (Present.All.Where(slot => !now[slot].Exists) is { IsEmpty: false } missing)
+            throw new StageException($"Nothing was restarted, because ECS has no service for {Present.Names(missing)}.", Advice.Deploy);
+
+        var goal = new List<RollSlot>();
+        foreach (var (index, slot) in Present.Slots.Index())
+        {
+            var revision = now[index].TaskDefinition!;
+            var copy = slots.Contains(index)
+                ? await _definitions.ForRestartAsync(revision, infra.ClusterName, slot.Name, restart, register, cancellation)
+                : null;
+            goal.Add(slot with { Target = copy, Version = now[index].Version });
+        }
+
+        return new Goal(infra.ClusterName, goal);
+    });
+
+    /// <summary>Every slot with its present revision, on an instance of its launch template's newest version.</summary>
+    /// <exception cref="StageException">Nothing is deployed.</exception>
+    public Task<Goal> RefreshGoalAsync(CancellationToken cancellation) => AwsFailures.Explain(
+        "The slots' instances could not be read",
+        "ec2:DescribeInstances, ec2:DescribeLaunchTemplates, ecs:Describe*, ssm:GetParameter", async () =>
+    {
+        var now = (await Ecs.ReadAsync(Present, cancellation)).Slots;
+        if (await Store.ReadBootstrappedAsync(cancellation) is null || !now.Any(slot => slot.Exists))
+            throw new StageException(
+                $"{infra.ClusterName} is not deployed: there is no slot whose instance could be replaced",
+                $"{Advice.Deploy}; it starts on instances of the present launch template");
+        var templates = await Instances.TemplatesAsync(cancellation);
+        var without = Present.Slots.Select(slot => slot.Name).Where(slot => !templates.ContainsKey(slot)).ToList();
+        if (without.Count > 0)
+            throw new StageException(
+                $"No launch template is tagged {TaggedInstances.SlotTag} = {string.Join(", ", without)}", Advice.ProvisionInfra);
+        return new Goal(
+            infra.ClusterName,
+            Present.Slots.Select((slot, index) => slot with { Launch = templates[slot.Name], Version = now[index].Version }));
+    });
+
+    /// <summary>Slots whose task was made for a smaller instance than the present one. Best effort: empty when it cannot be read.</summary>
+    public Task<List<string>> WithSpareMemoryAsync(CancellationToken cancellation) => AwsFailures.OrElse(_ => [], async () =>
+    {
+        var types = await TypesAsync(cancellation);
+        var slots = new List<string>();
+        foreach (var (slot, revision) in await CurrentAsync(cancellation))
+        {
+            var memory = TaskDefinitionSpec.ContainerOf(await _cluster.DefinitionAsync(revision, cancellation))?.Memory;
+            var declared = infra.Slots.Single(each => each.Name == slot).InstanceType;
+            var type = TaskDefinitionSpec.Smallest([declared, .. types[slot]]);
+            if (types[slot].Any() && memory < TaskDefinitionSpec.MemoryMiB(type)) slots.Add(slot);
+        }
+        return slots;
+    });
+
+    /// <summary>
+    /// One line about instances that a roll does not replace, because they are older than their launch template. Best effort: empty when
+    /// there are none, or they cannot be read.
+    /// </summary>
+    public Task<string> OnOldInstancesAsync(CancellationToken cancellation) => AwsFailures.OrElse(_ => "", async () =>
+    {
+        var templates = await Instances.TemplatesAsync(cancellation);
+        var goal = new Goal(infra.ClusterName, Present.Slots.Select(slot => slot with { Launch = templates.GetValueOrDefault(slot.Name) }));
+        var seen = await Instances.ReadAsync(goal, cancellation);
+        var behind = goal.All.Where(slot => seen.BehindOf(slot, goal) is not null);
+        const string old = "on an instance from before the last change of AMI, type, tags or user data";
+        var hasOldBastion = await Instances.OldBastionAsync(cancellation) is not null;
+        if (behind.IsEmpty) return hasOldBastion ? $"the bastion is {old}; {Advice.RefreshInstances} replaces it" : "";
+
+        var bastion = hasOldBastion ? ", and the bastion too" : "";
+        return $"{Words.Count(behind.Count, "slot")} {old} ({goal.Names(behind)}){bastion}; {Advice.RefreshInstances} replaces them";
+    });
+
+    /// <summary>
+    /// The last roll in one line, e.g. <c>completed, begun 2026-11-27 06:12:00 UTC, 6 slots in 4 sets</c>; empty when there was none. And
+    /// whether somebody changes the cluster now.
+    /// </summary>
+    public Task<(string Said, bool IsUnderWay)> LastRollAsync(CancellationToken cancellation) => AwsFailures.OrElse(
+        e => ($"not known: {e.Message}", false), async () =>
+    {
+        var holder = await Store.HolderAsync(clock.Now, cancellation);
+        if (await Store.ReadRecordAsync(Present, cancellation) is not { } record) return ("", holder is not null);
+        var end = record.End switch
+        {
+            RollEnd.Running when holder is null => "interrupted",
+            RollEnd.Running => $"under way by {holder}{(record.Direction == RollDirection.Back ? ", on its way back" : "")}",
+            RollEnd.RolledBack => "rolled back",
+            var other => other.ToString().ToLowerInvariant(),
+        };
+        var slots = record.TouchedSlots.IsEmpty
+            ? "no slot restarted"
+            : $"{Words.Count(record.TouchedSlots.Count, "slot")} in {Words.Count(record.LastSet, "set")}";
+        var reason = record.EndReason.Length > 0 ? $": {record.EndReason}" : "";
+        return ($"{end}, begun {Durations.Day(record.Since)}, {slots}{reason}", holder is not null);
+    });
+
+    /// <summary>Observes the cluster once, without taking the lock or writing anything.</summary>
+    public Task<Observation> ObserveAsync(
+        Goal goal, Func<IReadOnlyList<Uri>, ElasticsearchClient> connect, CancellationToken cancellation) => AwsFailures.Explain(
+        "The cluster's state could not be read", "ecs:Describe*, ecs:List*, ssm:GetParameter", async () =>
+    {
+        var ecs = await Ecs.ReadAsync(goal, cancellation);
+        var cluster = await Elasticsearch(connect).ReadAsync(goal, ecs, cancellation);
+        var now = clock.Now;
+        var record = RollRecords.For(await Store.ReadRecordAsync(goal, cancellation), goal, ecs, cluster, now, 0);
+        return new Observation(
+            now, ecs, cluster, record, await Store.ReadBootstrappedAsync(cancellation),
+            new RollMemory { StartedAt = now, LastActionAt = now })
+        {
+            Instances = goal.Refreshes ? await Instances.ReadAsync(goal, cancellation) : null,
+        };
+    });
+
+    /// <summary>The endpoint that clients use; null without a load balancer.</summary>
+    public async ValueTask<Uri?> EndpointAsync(CancellationToken cancellation)
+    {
+        var (scheme, byName) = await WayAsync(cancellation);
+        // The name that AWS gave the balancer is in older certificates as well.
+        var host = settings.Cloud == CloudKind.Aws ? infra.LoadBalancerDnsName
+            : byName ? infra.EndpointName
+            : infra.BalancerAddress ?? infra.EndpointName;
+        return host is null ? null : new Uri($"{scheme}://{host}:{TaskDefinitionSpec.HttpPort}");
+    }
+
+    private async ValueTask<(string Scheme, bool ByName)> WayAsync(CancellationToken cancellation)
+    {
+        _tls ??= await Store.ReadTlsAsync(cancellation) is not null;
+        return (_tls == true ? "https" : "http", settings.Access == "ssm" || (_tls == true && settings.Cloud == CloudKind.Aws));
+    }
+
+    public ValueTask<IReadOnlyList<Uri>> NodesAsync(CancellationToken cancellation) => NodesAsync(infra.Slots, cancellation);
+
+    private async ValueTask<IReadOnlyList<Uri>> NodesAsync(IEnumerable<SlotOutputs> slots, CancellationToken cancellation)
+    {
+        var (scheme, byName) = await WayAsync(cancellation);
+        var addresses = await AddressesOrNamesAsync(byName, cancellation);
+        if (byName) slots = slots.Intersect(await named(cancellation));
+        // Certificates contain the slot's name. They contain its address only where that is known beforehand (embedded AWS). The bastion
+        // knows the names.
+        return
+        [
+            .. slots.Select(slot => (slot.HostName, Address: slot.Address ?? addresses.GetValueOrDefault(slot.Name)))
+                .Where(slot => slot.Address is not null)
+                .Select(slot => new Uri(
+                    $"{scheme}://{(byName ? slot.HostName : slot.Address)}:{TaskDefinitionSpec.HttpPort}")),
+        ];
+    }
+
+    /// <summary>While EC2 is down, nobody knows which slots have an instance. Where that needs no address, all are tried.</summary>
+    private async Task<Dictionary<string, string>> AddressesOrNamesAsync(bool byName, CancellationToken cancellation)
+    {
+        try
+        {
+            return await AddressesAsync(cancellation);
+        }
+        catch (TransientPortException) when (byName || infra.Slots.All(slot => slot.Address is not null))
+        {
+            return infra.Slots.ToDictionary(slot => slot.Name, slot => slot.HostName);
+        }
+    }
+
+    /// <summary>Slot → the revision that its service has.</summary>
+    public async Task<Dictionary<string, string>> CurrentAsync(CancellationToken cancellation)
+    {
+        var services = await _cluster.ServicesAsync(infra.Slots.Select(slot => slot.Name), cancellation);
+        return services.Where(service => service.Status == "ACTIVE")
+            .ToDictionary(service => service.ServiceName, service => service.TaskDefinition, StringComparer.Ordinal);
+    }
+
+    /// <summary>Slot → types of the instances that are registered for it.</summary>
+    public async Task<ILookup<string, string>> TypesAsync(CancellationToken cancellation) =>
+        (await _cluster.InstancesAsync(cancellation)).ToLookup(
+            instance => EcsClusterReader.SlotOf(instance) ?? "", EcsClusterReader.TypeOf, StringComparer.Ordinal);
+
+    /// <summary>Slot → private address of its running instance.</summary>
+    private async Task<Dictionary<string, string>> AddressesAsync(CancellationToken cancellation)
+    {
+        if (clock.Now - _addressesAt < AddressLife && _addresses.Count == infra.Slots.Count) return _addresses;
+        var found = await Instances.AddressesAsync(cancellation);
+        (_addresses, _addressesAt) = (found, clock.Now);
+        return found;
+    }
+}

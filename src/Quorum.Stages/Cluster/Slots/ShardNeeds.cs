@@ -1,0 +1,52 @@
+using System.Globalization;
+using Quorum.Elasticsearch;
+using Quorum.Roll;
+using Quorum.Rollout;
+using Quorum.Rollout.Reshaping;
+
+namespace Quorum.Cluster.Slots;
+
+/// <summary>
+/// Adds each shard's size and tiers to a snapshot. Sizes cost a call to every data node, so they are read only for a
+/// reshaping.
+/// </summary>
+internal sealed class ShardNeeds(Shape shape)
+{
+    private static readonly TimeSpan Life = TimeSpan.FromSeconds(30);
+
+    private Dictionary<(string, int), long> _sizes = [];
+    private Dictionary<string, IndexSettings> _indices = [];
+    private DateTimeOffset _readAt = DateTimeOffset.MinValue;
+
+    public async Task<ClusterSnapshot> AddAsync(
+        ClusterSnapshot cluster, EcsSnapshot ecs, ElasticsearchClient client, CancellationToken cancellation)
+    {
+        if (cluster.Unread is not null) return cluster;
+
+        var reshaped = shape.Leaving | RoleChanges.Pending(shape.Goal, ecs);
+        if (reshaped.IsEmpty) return cluster;
+
+        var isStale = cluster.At - _readAt > Life;
+        if (isStale || cluster.Shards.Any(shard => !_indices.ContainsKey(shard.Index)))
+        {
+            _sizes = await client.ShardSizesAsync(cancellation);
+            var indices = await client.IndexSettingsAsync(cancellation);
+            _indices = indices.ToDictionary(index => index.Name);
+            _readAt = cluster.At;
+        }
+        return cluster with { Shards = [.. cluster.Shards.Select(WithNeeds)] };
+    }
+
+    private ShardView WithNeeds(ShardView shard)
+    {
+        var index = _indices.GetValueOrDefault(shard.Index);
+        var fewestReplicas = index?["index.auto_expand_replicas"]?.Split('-')[0];
+        var autoExpands = int.TryParse(fewestReplicas, CultureInfo.InvariantCulture, out var replicas);
+        return shard with
+        {
+            Bytes = _sizes.GetValueOrDefault((shard.Index, shard.Number)),
+            Tiers = ShardTable.TiersOf(index),
+            LeastCopies = autoExpands ? replicas + 1 : null,
+        };
+    }
+}

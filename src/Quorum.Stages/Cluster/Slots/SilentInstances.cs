@@ -1,0 +1,90 @@
+using Amazon.ECS.Model;
+using Quorum.Aws;
+using Quorum.Clients.Aws;
+using Quorum.Pipeline;
+using Quorum.Rollout;
+using Task = System.Threading.Tasks.Task;
+
+namespace Quorum.Cluster.Slots;
+
+/// <summary>
+/// Deregisters container instances whose agent is not connected. When such an instance ends, ECS keeps it registered
+/// for ever, and then refuses to delete the cluster.
+/// </summary>
+internal sealed class SilentInstances(StageContext context)
+{
+    /// <summary>Deregisters the slots' instances that EC2 no longer has.</summary>
+    /// <returns>Their names, for people.</returns>
+    public async Task<IReadOnlyList<string>> DeregisterDeadAsync(CancellationToken cancellation)
+    {
+        var silent = await FindAsync(cancellation);
+        var ofSlots = silent.FindAll(instance => EcsClusterReader.SlotOf(instance) is not null);
+        if (ofSlots.Count == 0) return [];
+
+        var alive = await AwsFailures.Classify(
+            "ec2:DescribeInstances",
+            () => context.Aws.Ec2.TaggedAsync(
+                context.Settings.ClusterName, TaggedInstances.SlotTag, [],
+                ["pending", "running", "stopping", "stopped"], cancellation),
+            cancellation);
+        var aliveIds = alive.Select(instance => instance.InstanceId);
+        var dead = ofSlots.ExceptBy(aliveIds, instance => instance.Ec2InstanceId).ToList();
+
+        foreach (var instance in dead) await DeregisterAsync(instance, cancellation);
+        return dead.ConvertAll(
+            instance => $"the dead instance {instance.Ec2InstanceId} of {EcsClusterReader.SlotOf(instance)}");
+    }
+
+    /// <summary>
+    /// Deregisters every silent instance before the cluster is destroyed. Those that still run are about to end too.
+    /// </summary>
+    public async Task DeregisterAllAsync(CancellationToken cancellation)
+    {
+        foreach (var instance in await FindAsync(cancellation)) await DeregisterAsync(instance, cancellation);
+    }
+
+    /// <summary>Returns a port that deregisters each silent instance that it ends. Only then does ECS give its task up at once.</summary>
+    public IInstancePort After(IInstancePort port) => new Deregistering(this, port);
+
+    private async Task<List<ContainerInstance>> FindAsync(CancellationToken cancellation)
+    {
+        try
+        {
+            var instances = await context.EcsCluster.InstancesAsync(cancellation);
+            return [.. instances.Where(instance => instance.AgentConnected != true)];
+        }
+        catch (RefusedPortException e) when (e.InnerException is ClusterNotFoundException)
+        {
+            return [];
+        }
+    }
+
+    private async Task DeregisterAsync(ContainerInstance instance, CancellationToken cancellation)
+    {
+        // Force is needed, because ECS still counts the tasks that ran there as running.
+        var request = new DeregisterContainerInstanceRequest
+        {
+            Cluster = context.Settings.EcsClusterName,
+            ContainerInstance = instance.ContainerInstanceArn,
+            Force = true,
+        };
+        await AwsFailures.Classify(
+            $"ecs:DeregisterContainerInstance {instance.Ec2InstanceId}",
+            () => context.Aws.Ecs.DeregisterContainerInstanceAsync(request, cancellation),
+            cancellation);
+    }
+
+    private sealed class Deregistering(SilentInstances silent, IInstancePort port) : IInstancePort
+    {
+        public ValueTask<InstanceSnapshot> ReadAsync(Goal goal, CancellationToken cancellation) => port.ReadAsync(goal, cancellation);
+
+        public async ValueTask TerminateAsync(string instanceId, CancellationToken cancellation)
+        {
+            // ECS is asked first, because the end disconnects every agent.
+            var registered = await silent.FindAsync(cancellation);
+            await port.TerminateAsync(instanceId, cancellation);
+            foreach (var instance in registered.Where(each => each.Ec2InstanceId == instanceId))
+                await silent.DeregisterAsync(instance, cancellation);
+        }
+    }
+}

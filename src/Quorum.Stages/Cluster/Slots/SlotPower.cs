@@ -1,0 +1,113 @@
+using Quorum.Clients.Aws;
+using Quorum.Foundation;
+using Quorum.Pipeline;
+using Quorum.Roll;
+using Quorum.Rollout;
+using Quorum.Running;
+
+namespace Quorum.Cluster.Slots;
+
+/// <summary>Stops and starts slots together. It asks only ECS, and no rule of a roll.</summary>
+internal sealed class SlotPower(CommandRun run, ProvisionedCluster cluster)
+{
+    private const string Rights = "ecs:UpdateService, ecs:Describe*";
+
+    public async Task<SlotSet> StoppedAsync()
+    {
+        var ecs = await cluster.Site.Ecs.ReadAsync(cluster.PresentGoal, run.Cancellation);
+        return cluster.PresentGoal.All.Where(slot => ecs.Slots[slot] is { Exists: true, Desired: 0 });
+    }
+
+    /// <summary>Returns before the tasks have ended.</summary>
+    public async Task StopAsync(SlotSet slots)
+    {
+        if (slots.IsEmpty) return;
+
+        var names = cluster.PresentGoal.Names(slots);
+        run.Progress.Report(new(names, "stopping"));
+        await AwsFailures.Explain($"{names} could not be stopped", Rights, async () =>
+        {
+            foreach (var slot in slots) await cluster.Site.Ecs.StopAsync(slot, run.Cancellation);
+            return slots;
+        });
+    }
+
+    /// <summary>Returns when the tasks are healthy.</summary>
+    /// <param name="revisions">By the slot's name. Null keeps the revisions that the services have.</param>
+    public async Task StartAsync(SlotSet slots, IReadOnlyDictionary<string, string>? revisions = null)
+    {
+        if (slots.IsEmpty) return;
+
+        var goal = cluster.PresentGoal;
+        await AwsFailures.Explain($"{goal.Names(slots)} could not be started", Rights, async () =>
+        {
+            var stuck = await AwaitFormerTasksAsync(slots);
+            await cluster.InterruptedReplacement.FinishAsync(run.Cancellation);
+            var free = slots - stuck;
+            if (!free.IsEmpty) run.Progress.Report(new(goal.Names(free), "starting"));
+            foreach (var slot in free)
+                await cluster.Site.Ecs.StartAsync(slot, revisions?[goal.Slots[slot].Name], run.Cancellation);
+
+            if (!stuck.IsEmpty) throw NotStarted(stuck, free);
+
+            await AwaitHealthAsync(slots);
+            return slots;
+        });
+    }
+
+    /// <summary>ECS would start a task beside one that is still closing the same data.</summary>
+    /// <returns>The slots whose task has not ended in time.</returns>
+    private async Task<SlotSet> AwaitFormerTasksAsync(SlotSet slots)
+    {
+        var policy = RollPolicies.For(run.Settings);
+        var what = $"the former tasks of {cluster.PresentGoal.Names(slots)} to end";
+        var wait = new Wait(what, policy.StopTimeout + policy.StopGrace, policy.Poll.Longest, run.Context.Clock);
+
+        var stuck = slots;
+        await wait.UntilAsync(HaveEndedAsync, run.Cancellation);
+        return stuck;
+
+        async Task<bool> HaveEndedAsync()
+        {
+            var ecs = await cluster.Site.Ecs.ReadAsync(cluster.PresentGoal, run.Cancellation);
+            stuck = slots.Where(slot => ecs.Slots[slot].LiveTasks > 0);
+            return stuck.IsEmpty;
+        }
+    }
+
+    private StageException NotStarted(SlotSet stuck, SlotSet started)
+    {
+        var goal = cluster.PresentGoal;
+        var done = started.IsEmpty ? "Nothing was started" : $"Only {goal.Names(started)} could be started";
+        return new($"{done}: a former task of {goal.Names(stuck)} did not end in time.", $"{Advice.Status} says why");
+    }
+
+    private async Task AwaitHealthAsync(SlotSet slots)
+    {
+        var goal = cluster.PresentGoal;
+        var policy = RollPolicies.For(run.Settings);
+        var wait = new Wait($"{goal.Names(slots)} to start", policy.JoinBudget, policy.Poll.Longest, run.Context.Clock);
+
+        var missing = slots;
+        await foreach (var waited in wait.LooksAsync(run.Cancellation))
+        {
+            var ecs = await cluster.Site.Ecs.ReadAsync(goal, run.Cancellation);
+            missing = slots.Where(slot => !IsUp(ecs.Slots[slot]));
+            if (missing.IsEmpty) return;
+
+            // An early read may still show the failures from before the start.
+            var isCurrent = waited >= policy.StaleReadWindow;
+            if (isCurrent && missing.All(slot => HasFailed(ecs.Slots[slot], policy))) break;
+        }
+
+        throw new StageException(
+            $"ECS was asked to start {goal.Names(slots)}, but {goal.Names(missing)} did not become healthy.",
+            $"{Advice.Status} says why");
+    }
+
+    private static bool IsUp(SlotService service) =>
+        service is { Rollout: not RolloutState.InProgress, Task.Health: TaskHealth.Healthy };
+
+    private static bool HasFailed(SlotService service, Policy policy) =>
+        service.Rollout == RolloutState.Failed || service.FailedTasks >= policy.MaxFailedTasks;
+}

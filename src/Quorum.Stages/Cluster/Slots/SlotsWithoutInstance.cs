@@ -1,0 +1,70 @@
+using Quorum.Clients.Aws;
+using Quorum.Foundation;
+using Quorum.Pipeline;
+using Quorum.Provisioning;
+using Quorum.Rollout;
+
+namespace Quorum.Cluster.Slots;
+
+internal sealed class NoInstanceException(string cluster)
+    : StageException($"No slot of {cluster} has an instance.", $"wait for them to start, then {Advice.Status}");
+
+/// <summary>
+/// Adds AWS's own reason to what a run says about slots that have no instance. What cannot be read is left out.
+/// </summary>
+internal sealed class SlotsWithoutInstance(StageContext context, InfraOutputs infra)
+{
+    /// <summary>
+    /// Warns about failed launches only. Right after a group was created, its instance is usually still on its way.
+    /// </summary>
+    public async Task<StageOutcome> WarnAsync(StageOutcome outcome, CancellationToken cancellation)
+    {
+        var missing = await FindAsync(cancellation);
+        var refused = missing.Where(slot => slot.Activity is { HasFailed: true });
+        var warnings = MissingInstance.Describe(refused)
+            .Select(line => KeyValuePair.Create(StageOutcome.Warning, line));
+        return outcome.With([.. warnings]);
+    }
+
+    public async Task<RollReport> ExplainAsync(RollReport halted, CancellationToken cancellation)
+    {
+        var missing = await FindAsync(cancellation);
+        return halted with
+        {
+            Reason = string.Join(Environment.NewLine, MissingInstance.Describe(missing).Prepend(halted.Reason)),
+            WayOut = MissingInstance.WayOutOf(missing, halted.WayOut),
+        };
+    }
+
+    public async Task<StageException> ExplainAsync(StageException halt, CancellationToken cancellation)
+    {
+        var missing = await FindAsync(cancellation);
+        if (missing.Count == 0) return halt;
+
+        var message = string.Join(Environment.NewLine, MissingInstance.Describe(missing).Prepend(halt.Message));
+        return new(message, MissingInstance.WayOutOf(missing, halt.WayOut), halt);
+    }
+
+    private async Task<IReadOnlyList<MissingInstance>> FindAsync(CancellationToken cancellation)
+    {
+        var slots = await AwsFailures.OrElse(_ => [], () => WithoutAsync(cancellation));
+        if (slots.Count == 0) return [];
+
+        using var autoScaling = context.Aws.Signed(ScalingActivities.Service);
+        return await SideBySide.ReadAsync(
+            slots,
+            slot => MissingInstance.ReadAsync(autoScaling, slot.Name, slot.AutoScalingGroup, cancellation),
+            cancellation);
+    }
+
+    private async Task<List<SlotOutputs>> WithoutAsync(CancellationToken cancellation)
+    {
+        var instances = await AwsFailures.Classify(
+            "ec2:DescribeInstances",
+            () => context.Aws.Ec2.TaggedAsync(
+                infra.ClusterName, TaggedInstances.SlotTag, [], ["pending", "running"], cancellation),
+            cancellation);
+        var served = instances.Select(instance => instance.Tags.Value(TaggedInstances.SlotTag));
+        return [.. infra.Slots.ExceptBy(served, slot => slot.Name)];
+    }
+}

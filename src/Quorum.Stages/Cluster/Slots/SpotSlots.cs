@@ -1,0 +1,78 @@
+using Amazon.EC2;
+using Amazon.EC2.Model;
+using Quorum.Aws;
+using Quorum.Clients.Aws;
+using Quorum.Foundation;
+using Quorum.Rollout;
+using static Quorum.Clients.Aws.TaggedInstances;
+
+namespace Quorum.Cluster.Slots;
+
+/// <summary>A slot that has a Spot instance, or whose group is about to replace its instance with one.</summary>
+/// <param name="Instances">The oldest is first, and has the volume. There are two while Auto Scaling replaces one.</param>
+internal sealed record SpotSlot(SlotGroup Group, IReadOnlyList<Instance> Instances)
+{
+    public string Name => Group.Slot;
+
+    public IEnumerable<string> SpotInstances =>
+        Instances.Where(instance => instance.InstanceLifecycle == InstanceLifecycleType.Spot).Select(instance => instance.InstanceId);
+}
+
+/// <summary>
+/// Finds the slots on Spot, and moves a stopped one to On-Demand. Auto Scaling replaces the instance of a group whose purchase
+/// option changes, so the group is switched only when its instance is to be terminated anyway.
+/// </summary>
+internal sealed class SpotSlots(AwsClients aws, Goal present)
+{
+    public static Remedy NextStep => $"{Advice.Deploy} moves them to On-Demand instances in a roll";
+
+    public static string Warning(IEnumerable<string> slots) => $"AWS can take away the Spot instances of {Words.List(slots)} at any time";
+
+    public async Task<List<SpotSlot>> FindAsync(CancellationToken cancellation)
+    {
+        var cluster = present.ClusterName;
+        using var http = aws.Signed(ScalingActivities.Service);
+        var groups = await new SlotGroups(http).ReadAsync(cluster, cancellation);
+        var instances = await AwsFailures.Classify(
+            "ec2:DescribeInstances", () => aws.Ec2.TaggedAsync(cluster, SlotTag, [], ["pending", "running"], cancellation), cancellation);
+
+        var bySlot = instances.OrderBy(instance => instance.LaunchTime).ToLookup(instance => instance.Tags.Value(SlotTag));
+        var slots = groups
+            .Where(group => bySlot.Contains(group.Slot) && present.IndexOf(group.Slot) >= 0)
+            .Select(group => new SpotSlot(group, [.. bySlot[group.Slot]]))
+            .Where(slot => slot.Group.LaunchesSpot || slot.SpotInstances.Any());
+        return [.. slots.OrderBy(slot => slot.Name, StringComparer.Ordinal)];
+    }
+
+    /// <summary>Adds a warning and the next step if a slot is on Spot, or a warning that this could not be checked.</summary>
+    public Task<StageOutcome> WarnAsync(StageOutcome outcome, CancellationToken cancellation) => AwsFailures.OrElse(
+        failure => outcome.With(StageOutcome.Warning, $"the slots were not checked for Spot instances: {failure.Message}"), async () =>
+    {
+        var slots = await FindAsync(cancellation);
+        return slots is [] ? outcome : outcome.With(StageOutcome.Warning, Warning(slots.Select(slot => slot.Name))).Advising(NextStep);
+    });
+
+    /// <summary>Returns a port that switches a group to On-Demand before it terminates the group's instance.</summary>
+    public IInstancePort Before(IInstancePort port) => new Switching(this, port);
+
+    private async Task SwitchAsync(SlotGroup group, CancellationToken cancellation)
+    {
+        using var http = await aws.SignedForAChangeAsync(ScalingActivities.Service);
+        await new SlotGroups(http).SwitchToOnDemandAsync(group, cancellation);
+    }
+
+    private sealed class Switching(SpotSlots spot, IInstancePort port) : IInstancePort
+    {
+        public ValueTask<InstanceSnapshot> ReadAsync(Goal goal, CancellationToken cancellation) => port.ReadAsync(goal, cancellation);
+
+        public async ValueTask TerminateAsync(string instanceId, CancellationToken cancellation)
+        {
+            var slots = await spot.FindAsync(cancellation);
+            var slot = slots.Find(each => each.Instances.Any(instance => instance.InstanceId == instanceId));
+            if (slot is { Group.LaunchesSpot: true }) await spot.SwitchAsync(slot.Group, cancellation);
+
+            // A Spot instance that Auto Scaling has already launched as the successor must not get the slot either.
+            foreach (var id in (slot?.SpotInstances ?? []).Union([instanceId])) await port.TerminateAsync(id, cancellation);
+        }
+    }
+}

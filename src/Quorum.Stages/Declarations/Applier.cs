@@ -1,0 +1,184 @@
+using System.Text.Json.Nodes;
+using Quorum.Declarations.Simulation;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+
+namespace Quorum.Declarations;
+
+/// <summary>
+/// Carries out changes: definitions, then users, then removals. It writes the receipts first, so that a killed run
+/// leaves nothing that looks hand-made.
+/// </summary>
+internal sealed class Applier(ElasticsearchClient deploy, ElasticsearchClient superuser, DeclaredUsers users)
+{
+    private readonly List<string> _warnings = [];
+
+    /// <summary>The removals that the cluster refused. They keep their receipts, so the next run tries again.</summary>
+    public List<Change> NotRemoved { get; } = [];
+
+    /// <returns>The distinct warnings: of removals that were refused, and of what simulated nodes only store.</returns>
+    /// <exception cref="StageException">The cluster refused a change. What the run had applied is undone.</exception>
+    public async Task<IEnumerable<string>> ApplyAsync(ChangeSet set, CancellationToken cancellation)
+    {
+        var changes = set.Changes.Where(change => change.Acts).ToList();
+        var puts = changes.FindAll(change => change.Wanted is not null);
+        await WriteReceiptsAsync(puts, PendingReceipt, cancellation);
+
+        var steps = Steps.Of(changes).ToLookup(step => step[0].Wanted is null);
+        await PutAllOrNoneAsync([.. steps[false]], set, puts, cancellation);
+        await RemoveAsync(steps[true], cancellation);
+
+        var applied = await ClusterContent.ReadAsync(deploy, [.. puts.Select(change => change.Wanted!)], cancellation);
+        var done = changes.Except(NotRemoved).ToList();
+        await WriteReceiptsAsync(done, change => FinalReceipt(change, applied), cancellation);
+        return _warnings.Distinct();
+    }
+
+    /// <summary>
+    /// It keeps the hash of the former file, which shows that an earlier run has finished the definition.
+    /// </summary>
+    private static Receipt PendingReceipt(Change change)
+    {
+        // Quorum made every account, whether a file or a command asked for it.
+        var isAccount = change.Id.Kind == Kind.User;
+        var isMade = change.Verb == Verb.Create || change.Receipt is { Made: true } || isAccount;
+        return new(change.Id, isMade, change.Receipt?.Declared ?? Receipt.Pending);
+    }
+
+    private static Receipt? FinalReceipt(Change change, ClusterContent? applied)
+    {
+        if (change.Wanted is null) return null;
+
+        var stored = applied?.Stored.GetValueOrDefault(change.Id);
+        return PendingReceipt(change) with { Declared = change.Wanted.Hash, Stored = stored?.Hash ?? Receipt.Pending };
+    }
+
+    private async Task PutAllOrNoneAsync(
+        List<Change[]> steps, ChangeSet set, List<Change> pending, CancellationToken cancellation)
+    {
+        var refused = await PutOrUndoAsync(steps, cancellation);
+        if (refused is not null && Steps.IsOfComponent(refused.Step) && Steps.Bridged(steps, set) is { } bridged)
+            refused = await PutOrUndoAsync(bridged, cancellation);
+        if (refused is null) return;
+
+        await WriteReceiptsAsync(pending, change => change.Receipt, cancellation);
+        throw new StageException(refused.Why, $"correct this, then {Advice.Again}; nothing of cluster/ was applied");
+    }
+
+    /// <returns>Null if all steps succeeded.</returns>
+    private async Task<Refusal?> PutOrUndoAsync(List<Change[]> steps, CancellationToken cancellation)
+    {
+        var done = new Stack<Change[]>();
+        foreach (var step in steps)
+        {
+            // A user takes several requests, so a part of a refused one may have been applied.
+            // A synonym set is stored before the indices find out whether they can load it.
+            var why = await TryAsync(step, cancellation);
+            if (why is null || step[0].Id.Kind == Kind.User || step[0].Id.Kind == Kind.Synonyms) done.Push(step);
+            if (why is null) continue;
+
+            await UndoAsync(done, why, cancellation);
+            return new(step, why);
+        }
+
+        return null;
+    }
+
+    private async Task UndoAsync(Stack<Change[]> done, string refusal, CancellationToken cancellation)
+    {
+        var failures = new List<string>();
+        foreach (var step in done)
+        {
+            var failure = await TryAsync([.. step.Select(Reversed)], cancellation);
+            if (failure is not null) failures.Add(failure);
+        }
+
+        if (failures.Count == 0) return;
+
+        string[] lines = [refusal, "Not all earlier changes could be undone.", .. failures];
+        throw new StageException(string.Join(Environment.NewLine, lines), $"correct this, then {Advice.Again}");
+    }
+
+    private static Change Reversed(Change change) =>
+        change.Id.Kind == Kind.User ? DeclaredUsers.Reversed(change) : change with { Wanted = change.Stored };
+
+    /// <summary>Every file is in force by now. So what cannot be removed stays, and does not fail the run.</summary>
+    private async Task RemoveAsync(IEnumerable<Change[]> steps, CancellationToken cancellation)
+    {
+        foreach (var step in steps)
+        {
+            var refusal = await TryAsync(step, cancellation);
+            if (refusal is null) continue;
+
+            // A login that should have ended must not go on working in silence.
+            if (step[0].Id.Kind == Kind.User)
+                throw new StageException(refusal, $"the files were applied; correct this, then {Advice.Again}");
+
+            NotRemoved.AddRange(step);
+            _warnings.Add($"{refusal}; it stays, and the next Deploy tries again");
+        }
+    }
+
+    /// <returns>Why the cluster refuses the step, or null if the step succeeded.</returns>
+    private async Task<string?> TryAsync(Change[] step, CancellationToken cancellation)
+    {
+        try
+        {
+            if (step[0].Id.Kind == Kind.User) await users.ApplyAsync(step[0], cancellation);
+            else await DefineAsync(step, cancellation);
+            return null;
+        }
+        catch (ElasticsearchException error) when (!error.IsTemporary || NodeVerdict.IsParserCrash(error) || IsNotLoaded(step, error))
+        {
+            return DescribeRefusal(step, error);
+        }
+        catch (StageException refused) when (refused.InnerException is null)
+        {
+            // With an inner exception AWS is out of reach. The next run then goes on where this one stopped.
+            return $"{refused.Message} → {refused.WayOut}";
+        }
+    }
+
+    /// <summary>Such a set must not stay: a shard that cannot load it does not start again.</summary>
+    private static bool IsNotLoaded(Change[] step, ElasticsearchException error) =>
+        step[0].Id.Kind == Kind.Synonyms && error.Type == ElasticsearchException.TypePartial;
+
+    private async Task DefineAsync(Change[] step, CancellationToken cancellation)
+    {
+        var id = step[0].Id;
+        var client = id.Kind.NeedsSuperuser ? superuser : deploy;
+        var warnings = id.Kind == Kind.Setting
+            ? await client.DefineAsync(id.Kind.Api, SettingsRequest(step), cancellation)
+            : await client.DefineAsync(id.Path, step[0].Wanted?.Body.AsObject(), cancellation);
+        _warnings.AddRange(warnings);
+    }
+
+    private static string DescribeRefusal(Change[] step, ElasticsearchException error)
+    {
+        var named = Array.Find(step, change => error.Reason.Contains(change.Id.Name, StringComparison.Ordinal));
+        var blamed = named ?? step[0];
+
+        var place = string.IsNullOrEmpty(blamed.Wanted?.Place) ? "" : $"{blamed.Wanted.Place}: ";
+        var action = blamed.Wanted is null ? "to remove " : "";
+        var cause = error.Cause is null ? "" : $": {error.Cause}";
+        return $"{place}Elasticsearch refuses {action}{blamed.Id}: {error.Reason}{cause}";
+    }
+
+    private static JsonObject SettingsRequest(Change[] changes)
+    {
+        var settings = changes.Select(change => KeyValuePair.Create(change.Id.Name, change.Wanted?.Body.DeepClone()));
+        return new() { ["persistent"] = new JsonObject(settings) };
+    }
+
+    /// <param name="receiptOf">Returns a change's receipt, or null to delete the receipt.</param>
+    private Task WriteReceiptsAsync(
+        List<Change> changes, Func<Change, Receipt?> receiptOf, CancellationToken cancellation)
+    {
+        if (changes.Count == 0) return Task.CompletedTask;
+
+        var settings = changes.ToDictionary(change => Receipt.SettingOf(change.Id), change => receiptOf(change)?.Text);
+        return deploy.PutSettingsAsync(settings, cancellation);
+    }
+
+    private sealed record Refusal(Change[] Step, string Why);
+}

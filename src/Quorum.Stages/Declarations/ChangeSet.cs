@@ -1,0 +1,266 @@
+using Quorum.Declarations.Known;
+using Quorum.Foundation;
+
+namespace Quorum.Declarations;
+
+/// <summary>
+/// What a change does. <see cref="Release"/> deletes the receipt and nothing else. <see cref="Leave"/> only tells of
+/// something that a person has changed.
+/// </summary>
+internal enum Verb { Create, Update, Adopt, Remove, Release, Keep, Skip, Disable, Enable, Leave }
+
+internal sealed record Change(
+    Verb Verb, Id Id, Definition? Wanted, Definition? Stored, Receipt? Receipt, string? Why = null)
+{
+    public bool Acts => Verb is not (Verb.Keep or Verb.Skip or Verb.Leave);
+
+    /// <summary>Whether this is a user whose login in SSM does not work.</summary>
+    public bool ResetsPassword { get; init; }
+
+    /// <summary>What the change does not reach. The plan shows it below the differences.</summary>
+    public string? Note { get; init; }
+
+    public IEnumerable<string> Differences
+    {
+        get
+        {
+            if (Wanted is null || Stored is null) return [];
+
+            return Id.Kind == Kind.Synonyms
+                ? SynonymRules.Differences(Stored.Body, Wanted.Body)
+                : JsonTree.Differences(Stored.Body, Wanted.Body);
+        }
+    }
+
+    public override string ToString() => $"{Verb.ToString().ToLowerInvariant()} {Id}{(Why is null ? "" : $": {Why}")}";
+}
+
+/// <summary>The changes that make a cluster match the folder. Computing them sends no request.</summary>
+/// <param name="ByHand">The definitions that have neither a file nor a receipt, and are not built in.</param>
+internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id> ByHand)
+{
+    /// <summary>What the cluster has.</summary>
+    public IReadOnlyDictionary<Id, Definition> Before { get; private init; } = new Dictionary<Id, Definition>();
+
+    /// <summary>What the cluster will have.</summary>
+    public IReadOnlyDictionary<Id, Definition> After { get; private init; } = new Dictionary<Id, Definition>();
+
+    public bool Acts => Changes.Any(change => change.Acts);
+
+    /// <summary>Names what is removed or disabled, for the result line. It is empty if nothing is.</summary>
+    public string Losses => string.Concat(
+        from change in Changes
+        where change.Verb is Verb.Remove or Verb.Disable
+        group change.Id by change.Verb into ids
+        select $"; {(ids.Key == Verb.Remove ? "removed" : "disabled")} {string.Join(", ", ids)}");
+
+    /// <summary>
+    /// Returns the changes that the nodes refuse, and those that need them. Removals wait with them, because what is still in force
+    /// may use the removed definition. The end of a login never waits.
+    /// </summary>
+    /// <param name="refusals">Lines that say "refuses" and the definition's name.</param>
+    public IReadOnlyList<Change> HeldUpBy(IReadOnlyList<string> refusals)
+    {
+        var acting = Changes.Where(change => change.Acts).ToList();
+        var held = acting.Select(change => change.Id).Where(id => refusals.Any(line => Names(line, id))).ToHashSet();
+        if (held.Count == 0) return [];
+
+        while (acting.Find(change => !held.Contains(change.Id) && change.Wanted?.Needs.Any(held.Contains) == true) is { } next)
+            held.Add(next.Id);
+
+        return acting.FindAll(change => held.Contains(change.Id) || (change.Wanted is null && change.Id.Kind != Kind.User));
+
+        static bool Names(string line, Id id) => ":,".Any(end => line.Contains($"refuses {id}{end}", StringComparison.Ordinal));
+    }
+
+    /// <summary>Returns only the changes that add or remove a login or its API key, and those of the logins' roles.</summary>
+    public ChangeSet OfLogins()
+    {
+        var logins = Changes.Where(AddsOrRemovesALogin).ToList();
+        var neededRoles = logins.SelectMany(login => login.Wanted?.Needs ?? []).ToHashSet();
+
+        // A role stays while a definition uses it whose own change comes later.
+        var others = Before.Values.Where(stored => !stored.IsDisabled).ExceptBy(logins.Select(login => login.Id), stored => stored.Id);
+        var freedRoles = logins.SelectMany(login => login.Stored?.Uses ?? []).Except(others.SelectMany(stored => stored.Uses)).ToHashSet();
+
+        return this with { Changes = [.. Changes.Where(change => logins.Contains(change) || IsOfTheirRoles(change))] };
+
+        bool IsOfTheirRoles(Change change) => change.Acts && (change.Wanted is null ? freedRoles : neededRoles).Contains(change.Id);
+    }
+
+    private static bool AddsOrRemovesALogin(Change change) => change.Id.Kind == Kind.User && change switch
+    {
+        { Verb: Verb.Create or Verb.Enable or Verb.Disable } => true,
+
+        // An interrupted run may have made only a part of the login.
+        { Verb: Verb.Update, Receipt.Stored: Receipt.Pending } => true,
+        { Verb: Verb.Update } => DeclaredUsers.HasKey(change.Wanted) != DeclaredUsers.HasKey(change.Stored),
+        _ => false,
+    };
+
+    /// <exception cref="StageException">
+    /// A file refers to something that does not exist, or would replace a built-in definition.
+    /// </exception>
+    public static ChangeSet Between(
+        ClusterContent content, IReadOnlyList<Definition> declared, ProfileNames? profiles = null)
+    {
+        declared = [.. declared.Select(definition => DeclaredUsers.WithKeptRights(definition, content))];
+
+        var after = content.Stored.Where(pair => !pair.Value.IsDisabled).ToDictionary();
+        foreach (var definition in declared) after[definition.Id] = definition;
+        RequireNoProblems(content, declared, after, profiles);
+
+        var declaredIds = declared.Select(definition => definition.Id).ToList();
+        var puts = declared.Select(definition => ForDeclared(definition, content)).OfType<Change>()
+            .Select(change => change with { Note = ExistingIndices.NoteOn(change, content, after.Values) })
+            .ToList();
+        var removals = Removals(content, declaredIds, after, profiles);
+        var byHand = content.Stored.Values
+            .Where(stored => !stored.IsBuiltIn && !stored.IsDisabled && !ElasticsOwn.Includes(stored))
+            .Select(stored => stored.Id)
+            .Except(declaredIds)
+            .Except(content.Receipts.Keys);
+        var left = declared.SelectMany(definition => Drift.ToLeave(definition, content));
+        return new([.. puts, .. removals, .. left], [.. byHand]) { Before = content.Stored, After = after };
+    }
+
+    public IEnumerable<string> Lines()
+    {
+        if (!Acts) yield return "nothing to change";
+
+        foreach (var change in Changes)
+        {
+            yield return $"{change}";
+            foreach (var difference in change.Differences) yield return $"    {difference}";
+            if (change.Note is not null) yield return $"    {change.Note}";
+        }
+
+        if (ByHand.Count > 0) yield return $"made by hand, left alone: {string.Join(", ", ByHand)}";
+    }
+
+    /// <returns>Null if the cluster already has the definition.</returns>
+    private static Change? ForDeclared(Definition wanted, ClusterContent content)
+    {
+        var stored = content.Stored.GetValueOrDefault(wanted.Id);
+        var receipt = content.Receipts.GetValueOrDefault(wanted.Id);
+
+        if (content.Unsupported.Contains(wanted.Id.Kind)) return To(Verb.Skip, NoApi(wanted.Id));
+        if (ClashingOldTemplate(wanted, content) is { } old)
+            return To(Verb.Skip, $"{old} has the same priority; delete that one by hand");
+
+        if (stored is null) return To(Verb.Create);
+        if (stored.IsDisabled)
+            return To(Verb.Enable, $"it has the password that it had{KeyNote(wanted, "is a new one")}");
+
+        if (receipt is null) return To(Verb.Adopt, "it was made by hand, and follows its file from now on");
+        if (receipt.Stored == Receipt.Pending) return To(Verb.Update, "an earlier run was interrupted");
+        if (Drift.ToMend(stored, content) is { } drift) return To(Verb.Update, drift);
+        if (receipt.Stored != stored.Hash) return To(Verb.Update, "it was changed in the cluster");
+        return receipt.Declared == wanted.Hash ? null : To(Verb.Update);
+
+        Change To(Verb verb, string? why = null) =>
+            new(verb, wanted.Id, wanted, stored, receipt, why)
+            {
+                ResetsPassword = content.BrokenLogins.ContainsKey(wanted.Id),
+            };
+    }
+
+    /// <summary>Decides about each definition that has a receipt but no file.</summary>
+    /// <param name="after">What the cluster will have. This method takes the removed definitions out of it.</param>
+    private static List<Change> Removals(
+        ClusterContent content, List<Id> declaredIds, Dictionary<Id, Definition> after, ProfileNames? profiles)
+    {
+        var undecided = content.Receipts.Values
+            .ExceptBy(declaredIds, receipt => receipt.Id)
+            .OrderByDescending(receipt => Array.IndexOf(Kind.InOrder, receipt.Id.Kind))
+            .ToList();
+
+        // A removal can leave another definition unused, so the rest is decided again after each one.
+        var removals = new List<Change>();
+        while (undecided.Select(Decide).FirstOrDefault(change => change.Acts) is { } next)
+        {
+            removals.Add(next);
+            undecided.Remove(next.Receipt!);
+            if (next.Verb is Verb.Remove or Verb.Disable) after.Remove(next.Id);
+        }
+
+        return [.. removals, .. undecided.Select(Decide)];
+
+        Change Decide(Receipt receipt) => ForUndeclared(receipt, content, after, profiles);
+    }
+
+    private static Change ForUndeclared(
+        Receipt receipt, ClusterContent content, Dictionary<Id, Definition> after, ProfileNames? profiles)
+    {
+        var id = receipt.Id;
+        var stored = content.Stored.GetValueOrDefault(id);
+
+        if (content.Unsupported.Contains(id.Kind)) return To(Verb.Skip, NoApi(id));
+        if (stored is null) return To(Verb.Release, "it is gone already");
+        if (!receipt.Made) return To(Verb.Release, "it was made by hand, and stays");
+        if (id.Kind == Kind.User) return To(Verb.Disable, $"its password is kept{KeyNote(stored, "ends")}");
+        if (!id.Kind.IsOneFile && profiles?.In(id.Name) is { } profile) return To(Verb.Keep, NamedAfter(profile));
+
+        var user = content.UserOf(stored, after.Values);
+        return user is null ? To(Verb.Remove) : To(Verb.Keep, $"it is no longer declared, but {user} uses it");
+
+        Change To(Verb verb, string? why = null) => new(verb, id, Wanted: null, stored, receipt, why);
+    }
+
+    /// <summary>
+    /// An earlier release stored a file such as <c>logs.staging.json</c> as the template <c>logs.staging</c>.
+    /// Returns that template if it has the wanted priority, because Elasticsearch then cannot have both.
+    /// </summary>
+    private static Id? ClashingOldTemplate(Definition wanted, ClusterContent content)
+    {
+        if (wanted.Profile is null || wanted.Id.Kind != Kind.Template) return null;
+
+        var old = content.Stored.GetValueOrDefault(wanted.Id with { Name = $"{wanted.Id.Name}.{wanted.Profile}" });
+        return old is not null && old.Priority == wanted.Priority ? old.Id : null;
+    }
+
+    private static string NamedAfter(string profile) =>
+        $"an earlier release applied it under this name, but such a file is now for the profile {profile} only; "
+        + "it stays in force until you delete it by hand";
+
+    private static string KeyNote(Definition user, string fate) =>
+        DeclaredUsers.HasKey(user) ? $", but its API key {fate}" : "";
+
+    private static string NoApi(Id id) => $"this Elasticsearch has no {id.Kind.Api}";
+
+    private static void RequireNoProblems(
+        ClusterContent content,
+        IReadOnlyList<Definition> declared,
+        Dictionary<Id, Definition> after,
+        ProfileNames? profiles)
+    {
+        var missing =
+            from definition in declared
+            from needed in definition.Needs
+            where !after.ContainsKey(needed) && !content.Unsupported.Contains(needed.Kind)
+            select $"{definition.Place}: there is no {needed} → {RemedyForMissing(needed, profiles)}";
+        var builtIn =
+            from definition in declared
+            where content.Stored.GetValueOrDefault(definition.Id) is { IsBuiltIn: true }
+            where !content.Receipts.ContainsKey(definition.Id)
+            select $"{definition.Place}: {definition.Id} is built in → {BuiltInNames.RemedyFor(definition.Id)}";
+        var refusals = new Objections(content, declared).Refusals;
+
+        List<string> problems = [.. missing, .. builtIn, .. refusals];
+        if (problems.Count > 0) throw ClusterFolder.Refused(problems);
+    }
+
+    private static Remedy RemedyForMissing(Id needed, ProfileNames? profiles)
+    {
+        if (profiles?.In(needed.Name) is { } profile)
+        {
+            var name = needed.Name[..^(profile.Length + 1)];
+            return $"write {name}: the profile in a file's name is no part of the definition's";
+        }
+
+        if (needed.Name.StartsWith('.'))
+            return "delete the reference: no file can declare a name that begins with a dot";
+
+        return $"correct the name, or add cluster/{needed.Kind.Folder}/{needed.Name}.json";
+    }
+}

@@ -1,0 +1,80 @@
+using System.Globalization;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Quorum.Declarations.Known;
+using Quorum.Foundation;
+
+namespace Quorum.Declarations.Checks;
+
+/// <summary>Refuses each field of an object that is unknown, has the wrong shape or is missing.</summary>
+internal sealed partial class FieldCheck(SourceFile file, Version version)
+{
+    /// <param name="fields">
+    /// The names, with spaces between them. A name is followed by {} for an object, [] for a list, or a colon and the
+    /// name of a <see cref="Shape"/>. Then come ! if it is required, and @9 if only versions from 9 have it.
+    /// </param>
+    /// <returns>Whether nothing was refused.</returns>
+    public bool Check(JsonNode? node, string what, string fields)
+    {
+        var known = Parse(fields).Where(field => field.FirstMajor <= version.Major).ToDictionary(field => field.Name);
+        Remedy takes = known.Count == 0 ? "write {}" : $"it takes {Words.List(known.Keys)}";
+        if (node is not JsonObject map)
+        {
+            file.Refuse(node, $"{what} is not an object", takes);
+            return false;
+        }
+
+        var isValid = true;
+        foreach (var (name, value) in map)
+        {
+            var field = known.GetValueOrDefault(name);
+            if (field is null && MayBeNew(name, known.Keys))
+            {
+                file.Warn(value ?? map, $"Quorum does not know {name} in {what}", "check its spelling");
+                continue;
+            }
+
+            var problem = field is null
+                ? new($"{name} is unknown in {what}", takes)
+                : field.Shape.ProblemWith(name, value);
+            if (problem is null) continue;
+
+            file.Refuse(value ?? map, problem.What, problem.Remedy);
+            isValid = false;
+        }
+
+        foreach (var field in known.Values.Where(field => field.IsRequired && IsMissing(field, map)))
+        {
+            file.Refuse(map, $"{what} has no {field.Name}", "add it");
+            isValid = false;
+        }
+
+        return isValid;
+    }
+
+    // A null that does not fit the shape has been refused already.
+    private static bool IsMissing(Field field, JsonObject map) =>
+        !map.ContainsKey(field.Name) || (map[field.Name] is null && field.Shape.Fits(null));
+
+    /// <summary>Whether a version that is newer than all that Quorum knows may have added the field.</summary>
+    private bool MayBeNew(string name, IEnumerable<string> known)
+    {
+        var newest = ChangeableSettings.Newest;
+        var isNewer = new Version(version.Major, version.Minor) > new Version(newest.Major, newest.Minor);
+        return isNewer && new Vocabulary([.. known]).Meant(name) is null;
+    }
+
+    private static IEnumerable<Field> Parse(string fields) =>
+        from form in FieldForm().Matches(fields)
+        let major = form.Groups["major"]
+        select new Field(
+            form.Groups["name"].Value,
+            Shape.Named(form.Groups["shape"].Value),
+            form.Groups["required"].Success,
+            major.Success ? int.Parse(major.Value, CultureInfo.InvariantCulture) : 0);
+
+    [GeneratedRegex(@"(?<name>\w+)(:(?<shape>\w+)|(?<shape>\{\}|\[\]))?(?<required>!)?(@(?<major>[0-9]+))?")]
+    private static partial Regex FieldForm();
+
+    private sealed record Field(string Name, Shape Shape, bool IsRequired, int FirstMajor);
+}

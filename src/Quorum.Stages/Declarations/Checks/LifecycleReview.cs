@@ -1,0 +1,135 @@
+using System.Text.Json.Nodes;
+using Quorum.Declarations.Known;
+
+namespace Quorum.Declarations.Checks;
+
+/// <summary>Checks a lifecycle policy as Elasticsearch does. No API can try one without storing it.</summary>
+internal sealed class LifecycleReview(SourceFile file, FieldCheck fields)
+{
+    private const string Mount = "searchable_snapshot";
+
+    /// <summary>The phases in the order in which an index passes them, each with its actions.</summary>
+    private static readonly (string Name, string Actions)[] Phases =
+    [
+        ("hot", "set_priority{} unfollow{} rollover{} readonly{} downsample{}@8 shrink{} forcemerge{} " + Mount + "{}"),
+        ("warm", "set_priority{} unfollow{} readonly{} downsample{}@8 allocate{} migrate{} shrink{} forcemerge{}"),
+        ("cold", "set_priority{} unfollow{} readonly{} downsample{}@8 " + Mount + "{} allocate{} migrate{} freeze{}"),
+        ("frozen", "unfollow{} " + Mount + "{}!"),
+        ("delete", "wait_for_snapshot{} delete{}"),
+    ];
+
+    private static readonly string[] NeedRollover = ["readonly", "downsample", "shrink", "forcemerge", Mount];
+    private static readonly string[] NotOnMounted = ["forcemerge", "freeze", "shrink", "downsample"];
+
+    public void Check(JsonNode policy)
+    {
+        if (!fields.Check(policy, "policy", "phases{}! _meta{} deprecated:flag")) return;
+
+        var given = policy["phases"]!;
+        if (!fields.Check(given, "phases", string.Join(' ', Phases.Select(phase => phase.Name + "{}")))) return;
+
+        var phases = new List<Phase>();
+        foreach (var (name, actions) in Phases.Where(phase => given[phase.Name] is not null))
+        {
+            if (ReadPhase(name, given[name]!, actions) is { } phase) phases.Add(phase);
+        }
+
+        foreach (var phase in phases) CheckActionsTogether(phase);
+        CheckAges(phases);
+        CheckMounts(phases);
+        CheckIntervals(phases);
+    }
+
+    /// <returns>Null if the phase is too malformed to be compared with the others.</returns>
+    private Phase? ReadPhase(string name, JsonNode body, string allowed)
+    {
+        if (!fields.Check(body, $"the phase {name}", "min_age:age actions{}!")) return null;
+
+        var actions = body["actions"]!.AsObject();
+        if (!fields.Check(actions, $"the phase {name}", allowed)) return null;
+
+        var review = new LifecycleActionReview(file, fields);
+        foreach (var (action, options) in actions)
+        {
+            if (options is JsonObject map) review.Check(action, map);
+        }
+
+        return new(name, body["min_age"], actions);
+    }
+
+    private void CheckActionsTogether(Phase phase)
+    {
+        if (phase.Name == "hot" && !phase.Has("rollover"))
+        {
+            foreach (var action in NeedRollover.Where(phase.Has))
+            {
+                var problem = $"{action} needs a rollover in the phase hot";
+                file.Refuse(phase.Actions[action], problem, "add one, or move the action to a later phase");
+            }
+        }
+
+        var migrates = phase.Has("migrate") && $"{phase.Actions["migrate"]!["enabled"]}" != "false";
+        if (!migrates || !LifecycleActionReview.HasFilters(phase.Actions["allocate"])) return;
+
+        var both = $"both migrate and allocate choose the nodes in the phase {phase.Name}";
+        file.Refuse(phase.Actions["migrate"], both, "delete one of them");
+    }
+
+    /// <summary>A phase with the age 0 simply follows the one before it.</summary>
+    private void CheckAges(List<Phase> phases)
+    {
+        var timed = phases.FindAll(phase => phase.Milliseconds > 0);
+        foreach (var (earlier, later) in timed.Zip(timed.Skip(1)))
+        {
+            if (later.Milliseconds >= earlier.Milliseconds) continue;
+
+            file.Refuse(
+                later.Age,
+                $"the phase {later.Name} would begin at {later.Age}, before the phase {earlier.Name} at {earlier.Age}",
+                "raise its min_age: every age counts from the rollover or the index's creation");
+        }
+    }
+
+    private void CheckMounts(List<Phase> phases)
+    {
+        var fromFirstMount = phases.SkipWhile(phase => !phase.Has(Mount)).ToList();
+        if (fromFirstMount is not [var first, .. var later]) return;
+
+        foreach (var phase in later)
+        {
+            foreach (var action in NotOnMounted.Where(phase.Has))
+            {
+                var problem = $"{action} cannot change the searchable snapshot of the phase {first.Name}";
+                file.Refuse(phase.Actions[action], problem, "delete it, or move it to an earlier phase");
+            }
+
+            if (phase.Has(Mount) && phase.Repository != first.Repository)
+                file.Refuse(phase.Actions[Mount], "a policy can use only one repository", $"use {first.Repository}");
+        }
+    }
+
+    private void CheckIntervals(List<Phase> phases)
+    {
+        var intervals = phases
+            .Select(phase => phase.Actions["downsample"]?["fixed_interval"])
+            .OfType<JsonNode>()
+            .ToList();
+        foreach (var (earlier, later) in intervals.Zip(intervals.Skip(1)))
+        {
+            var times = EsValue.Milliseconds($"{later}") / EsValue.Milliseconds($"{earlier}");
+            if (times > 1 && double.IsInteger(times.Value)) continue;
+
+            var problem = $"the interval {later} is no multiple of the earlier interval {earlier}";
+            file.Refuse(later, problem, "make it at least twice as long, in d, h, m or s");
+        }
+    }
+
+    private sealed record Phase(string Name, JsonNode? Age, JsonObject Actions)
+    {
+        public double? Milliseconds => EsValue.Milliseconds($"{Age}");
+
+        public string Repository => $"{Actions[Mount]?["snapshot_repository"]}";
+
+        public bool Has(string action) => Actions.ContainsKey(action);
+    }
+}

@@ -1,0 +1,52 @@
+using System.Text.Json.Nodes;
+using Quorum.Input.Settings;
+
+namespace Quorum.Declarations.Checks;
+
+/// <summary>
+/// Finds slips in a mapping without a cluster. Plugins add types and parameters, so only a near miss of a common one is
+/// refused. A running cluster judges the rest.
+/// </summary>
+internal sealed class MappingReview(SourceFile file)
+{
+    private static readonly string[] CommonTypes =
+        ["keyword", "text", "integer", "long", "double", "float", "boolean", "date", "nested"];
+
+    private static readonly string[] CommonParameters =
+    [
+        "analyzer", "coerce", "copy_to", "doc_values", "dynamic", "enabled", "fielddata", "fields", "format",
+        "ignore_above", "ignore_malformed", "index", "index_options", "normalizer", "norms", "null_value", "properties",
+        "scaling_factor", "search_analyzer", "similarity", "store", "term_vector",
+    ];
+
+    /// <param name="parent">The mappings of a template, or one of their fields.</param>
+    public void Check(JsonNode? parent)
+    {
+        if (parent is not JsonObject map) return;
+
+        var fields = (map["properties"] as JsonObject ?? []).Concat(map["fields"] as JsonObject ?? []);
+        foreach (var field in fields.Select(pair => pair.Value).OfType<JsonObject>())
+        {
+            if (field["type"] is { } type) CheckType(type);
+            foreach (var (name, value) in field) CheckParameter(name, value ?? field);
+            Check(field);
+        }
+
+        Check(map["_doc"]);
+    }
+
+    private static string? Meant(string[] known, string name) =>
+        known.Contains(name) ? null : Array.Find(known, each => Spelling.Distance(each, name) == 1);
+
+    private void CheckType(JsonNode type)
+    {
+        var meant = $"{type}" == "string" ? "text or keyword" : Meant(CommonTypes, $"{type}");
+        if (meant is not null) file.Refuse(type, $"{type} is no field type", $"did you mean {meant}?");
+    }
+
+    private void CheckParameter(string name, JsonNode at)
+    {
+        var meant = Meant(CommonParameters, name);
+        if (meant is not null) file.Refuse(at, $"{name} is no parameter of a field", $"did you mean {meant}?");
+    }
+}

@@ -1,0 +1,135 @@
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+
+namespace Quorum.Declarations.Checks;
+
+/// <summary>Checks a role as Elasticsearch does. <see cref="Objections"/> checks the names of its privileges.</summary>
+internal sealed partial class RoleReview(SourceFile file, FieldCheck fields)
+{
+    public const string Fields = "cluster:texts indices[] applications[] run_as:texts global{} metadata{} "
+        + "description:plain@8 remote_indices[]@8 remote_cluster[]@8";
+
+    private const string IndexFields =
+        "names! privileges:texts! field_security{} query allow_restricted_indices:boolean";
+
+    private const int MaxDescription = 1000;
+
+    private static readonly string[] RemotePrivileges = ["monitor_enrich", "monitor_stats"];
+
+    /// <summary>
+    /// Rewrites what has one clear meaning, but is refused by Elasticsearch: a single name in the place of a list, and
+    /// a privilege that is given twice. A role that Elasticsearch takes stays as it is, so its receipt still fits.
+    /// </summary>
+    public static void Mend(JsonObject role)
+    {
+        MakeLists(role, "cluster", "run_as");
+        foreach (var entry in Entries(role, "remote_cluster").OfType<JsonObject>())
+            MakeLists(entry, "clusters", "privileges");
+
+        foreach (var entry in IndexRights(role).OfType<JsonObject>())
+        {
+            MakeLists(entry, "clusters", "privileges");
+            if (entry["field_security"] is JsonObject limits) MakeLists(limits, "grant", "except");
+            if (entry["privileges"] is not JsonArray privileges) continue;
+
+            var seen = new HashSet<string>();
+            privileges.RemoveAll(privilege => !seen.Add($"{privilege}"));
+        }
+    }
+
+    /// <summary>Returns the entries for the indices of this cluster and of remote ones.</summary>
+    public static IEnumerable<JsonNode?> IndexRights(JsonNode role) =>
+        Entries(role, "indices").Concat(Entries(role, "remote_indices"));
+
+    public void Check(JsonNode role)
+    {
+        foreach (var entry in Entries(role, "indices")) CheckIndices(entry, "indices", IndexFields);
+        foreach (var entry in Entries(role, "remote_indices"))
+            CheckIndices(entry, "remote_indices", $"clusters:texts! {IndexFields}");
+        foreach (var entry in Entries(role, "applications")) CheckApplication(entry);
+        foreach (var entry in Entries(role, "remote_cluster")) CheckRemoteCluster(entry);
+
+        if (role["global"] is { } global) fields.Check(global, "global", "application{} profile{} role{}");
+        if ($"{role["description"]}".Length > MaxDescription)
+            file.Refuse(role["description"], $"description has more than {MaxDescription} characters", "shorten it");
+
+        foreach (var (key, value) in role["metadata"] as JsonObject ?? [])
+        {
+            if (key.StartsWith('_'))
+                file.Refuse(value, $"metadata.{key} begins with _, which is reserved", "rename it");
+        }
+    }
+
+    private static JsonArray Entries(JsonNode role, string name) => role[name] as JsonArray ?? [];
+
+    private static void MakeLists(JsonObject map, params string[] names)
+    {
+        foreach (var name in names.Where(map.ContainsKey))
+        {
+            var value = map[name];
+            if (value is not null && !Shape.IsText(value)) continue;
+
+            var list = new JsonArray();
+            map[name] = list;
+            if (value is not null) list.Add(value);
+        }
+    }
+
+    private void CheckIndices(JsonNode? entry, string list, string known)
+    {
+        if (!fields.Check(entry, $"an entry of {list}", known)) return;
+        if (!HasTexts(entry!, "names") || !HasTexts(entry!, "privileges")) return;
+
+        foreach (var problem in JsonTree.Texts(entry!["names"]).Select(RolePattern.ProblemWith))
+        {
+            if (problem is not null) file.Refuse(entry["names"], problem.What, problem.Remedy);
+        }
+
+        if (entry["field_security"] is { } limits) fields.Check(limits, "field_security", "grant:texts! except:texts");
+        if (entry["query"] is { } query and not JsonObject && !Shape.IsText(query))
+            file.Refuse(query, "query is not an object", "write { … }");
+        if (JsonTree.Texts(entry["clusters"]).Contains(""))
+            file.Refuse(entry["clusters"], "a cluster's name is empty", "delete it");
+    }
+
+    private void CheckApplication(JsonNode? entry)
+    {
+        if (!fields.Check(entry, "an entry of applications", "application:text! privileges! resources!")) return;
+        if (!HasTexts(entry!, "privileges") || !HasTexts(entry!, "resources")) return;
+
+        var name = entry!["application"];
+        if (!ApplicationName().IsMatch($"{name}"))
+            file.Refuse(name, $"{name} cannot be an application's name", "write one such as kibana-.kibana");
+
+        var privileges = entry["privileges"];
+        var unprintable = JsonTree.Texts(privileges).Where(each => each.Any(letter => letter is <= ' ' or > '~'));
+        foreach (var privilege in unprintable)
+            file.Refuse(privileges, $"{privilege} cannot be a privilege's name", "use ASCII without spaces");
+    }
+
+    private void CheckRemoteCluster(JsonNode? entry)
+    {
+        if (!fields.Check(entry, "an entry of remote_cluster", "clusters:texts! privileges:texts!")) return;
+        if (!HasTexts(entry!, "clusters") || !HasTexts(entry!, "privileges")) return;
+
+        var privileges = entry!["privileges"];
+        foreach (var name in JsonTree.Texts(privileges).Except(RemotePrivileges, StringComparer.OrdinalIgnoreCase))
+            file.Refuse(privileges, $"{name} is no remote privilege", $"write {string.Join(" or ", RemotePrivileges)}");
+    }
+
+    /// <summary>Refuses a field that is neither a text nor a list with at least one.</summary>
+    private bool HasTexts(JsonNode entry, string name)
+    {
+        var value = entry[name];
+        if (Shape.IsText(value) || (value is JsonArray { Count: > 0 } list && list.All(Shape.IsText))) return true;
+
+        file.Refuse(value, $"{name} is empty, or has something other than text", "write at least one name, in quotes");
+        return false;
+    }
+
+    /// <summary>
+    /// Matches three or more letters and digits with an optional suffix, or the beginning of that and a star.
+    /// </summary>
+    [GeneratedRegex("""\A(\*|[a-z][A-Za-z0-9]*\*|[a-z][A-Za-z0-9]{2,}([_-][^\s\\/*?"<>|,]*\*?)?)\z""")]
+    private static partial Regex ApplicationName();
+}

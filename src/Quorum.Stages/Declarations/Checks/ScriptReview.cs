@@ -1,0 +1,38 @@
+using System.Text.Encodings.Web;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Quorum.Declarations.Known;
+
+namespace Quorum.Declarations.Checks;
+
+/// <summary>Finds what is wrong with a stored script. Its source is compiled only when something runs it.</summary>
+internal sealed class ScriptReview(SourceFile file, FieldCheck fields)
+{
+    public const string Fields = "script{}!";
+
+    // Mustache would not recognize its own signs if they were escaped.
+    private static readonly JsonSerializerOptions Unescaped = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+
+    public void Check(JsonNode script)
+    {
+        // Elasticsearch stores a search template as text. The plan can then compare like with like.
+        if (script["source"] is JsonObject template) script["source"] = template.ToJsonString(Unescaped);
+        if (!fields.Check(script, "script", "lang:text! source:text! options{} params{}")) return;
+
+        if (script["options"] is { } options) fields.Check(options, "options", "content_type:text");
+        if (script.AsObject().Remove("params"))
+            file.Warn(script, "Elasticsearch does not store params", "send them with each request");
+        if ($"{script["lang"]}" is not ("painless" or "mustache" or "expression"))
+            file.Warn(script["lang"]!, "only a plugin can bring this language", "write painless, or mustache for a search template");
+        if ($"{script["lang"]}" == "mustache") CheckTemplate(script["source"]!);
+    }
+
+    private void CheckTemplate(JsonNode source)
+    {
+        var template = $"{source}";
+        if (MustacheSyntax.Check(template) is not { } fault) return;
+
+        var earlier = template.AsSpan(0, fault.At).Count(fault.Tag);
+        file.RefusePart(source, fault.Tag, earlier, $"{fault.Problem}, so each search with this template would fail", $"{fault.Remedy}");
+    }
+}

@@ -1,0 +1,32 @@
+using System.Text.Json.Nodes;
+using Quorum.Declarations.Known;
+using Quorum.Elasticsearch;
+
+namespace Quorum.Declarations.Checks;
+
+/// <summary>Finds what is wrong with a synonym set.</summary>
+internal sealed class SynonymsReview(SourceFile file, FieldCheck fields)
+{
+    public const string Fields = "synonyms_set[]! count:natural";
+
+    private const int Most = ElasticsearchClient.MostSynonyms;
+
+    public void Check(JsonObject body)
+    {
+        var rules = body["synonyms_set"]!.AsArray();
+        if (rules.Count > Most) file.Refuse(rules, $"the set has more than {Most} rules", "split it");
+
+        // A pasted GET has only ten rules unless more were asked for, and applying it would delete the others.
+        if (body.Remove("count", out var count) && EsValue.Number($"{count}") > rules.Count)
+            file.Refuse(body, $"this answer has only {rules.Count} of {count} rules", $"get it with ?size={Most}, or delete count");
+
+        var ids = new HashSet<string>();
+        foreach (var rule in rules.Where(rule => fields.Check(rule, "a rule", "id:text synonyms:text!")))
+        {
+            if (!SynonymRules.IsValid($"{rule!["synonyms"]}"))
+                file.Refuse(rule, "the rule has a blank term, or more than one =>", "write one such as tv, television");
+            if (rule["id"] is { } id && !ids.Add($"{id}"))
+                file.Refuse(rule, "an earlier rule has this id, and would be lost", "choose another, or give none");
+        }
+    }
+}

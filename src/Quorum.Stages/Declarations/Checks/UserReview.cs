@@ -1,0 +1,161 @@
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Quorum.Logins;
+using Quorum.Secrets;
+
+namespace Quorum.Declarations.Checks;
+
+/// <summary>Checks an entry of <c>users.yml</c>, and makes its account.</summary>
+internal sealed partial class UserReview(SourceFile file, FieldCheck fields)
+{
+    private const string Fields = "application rights read[] append[] monitoring:flag roles[] api_key initial_password own_password:flag";
+
+    /// <returns>Null when the file is refused.</returns>
+    public Definition? Read(string name, JsonNode? body)
+    {
+        RefusePassword(name, body);
+        if (!fields.Check(body, $"user {name}", Fields)) return null;
+
+        CheckUser(name, body!);
+        var account = AccountOf(name, body!);
+        if (account.Roles.Count == 0)
+            file.Refuse(body, $"user {name} has no rights", "add application, read, append, monitoring or roles");
+        if (file.IsRefused) return null;
+
+        return new(new(Kind.User, name), DeclaredUsers.Body(account), file.PlaceOf(body!))
+        {
+            Account = account,
+            InitialPassword = body!["initial_password"]?.ToString().Split(':')[1],
+        };
+    }
+
+    private void RefusePassword(string name, JsonNode? body)
+    {
+        if (body is not JsonObject map || !map.Remove("password", out var password)) return;
+
+        file.Refuse(
+            password, "a password must not be in a file", $"delete it, or write initial_password: ssm:secrets/{name}");
+    }
+
+    private void CheckUser(string name, JsonNode body)
+    {
+        var application = body["application"];
+        var nameRule = application is null ? Account.NameProblem(name) : Account.ApplicationNameProblem(name);
+        if (nameRule is not null) file.Refuse(body, $"{name} cannot be a user's name", $"use {nameRule}");
+
+        if (application is not null && ($"{application}" != "true" || body["read"] is not null))
+        {
+            file.Refuse(
+                application, "application must be true, and does not go with read", "give further rights with roles");
+        }
+
+        // An empty field must not be read as a missing one: a missing api_key ends the key that applications use.
+        foreach (var (field, _) in body.AsObject().Where(entry => entry.Value is null))
+        {
+            var values = field == DeclaredUsers.KeyField ? KeyChoice.Choices : "one, or delete the line";
+            file.Refuse(body, $"{field} of the user {name} has no value", $"write {values}");
+        }
+
+        var reference = body["initial_password"];
+        if (reference is not null && !PasswordReference().IsMatch($"{reference}"))
+            file.Refuse(reference, "initial_password is not a reference to SSM", $"write ssm:secrets/{name}");
+    }
+
+    private Account AccountOf(string name, JsonNode body)
+    {
+        var account = BaseAccount(name, body);
+        if (body["append"] is { } append) account = AsShipper(account, append);
+        if ($"{body["monitoring"]}" == "true") account = AsMonitoring(account, body);
+        if ($"{body[DeclaredUsers.OwnPasswordField]}" == "true") account = AsPerson(account, body);
+
+        account = account with { Key = KeyChoiceOf(body[DeclaredUsers.KeyField]) };
+        if (body["rights"] is { } rights) account = WithRights(account, rights);
+
+        var roles = account.Roles.Union(JsonTree.Texts(body["roles"]));
+        return account with { Roles = [.. roles], Declared = true };
+    }
+
+    private Account BaseAccount(string name, JsonNode body)
+    {
+        if (body["application"] is not null) return Account.Application(name);
+
+        var indices = Patterns(body["read"]);
+        return indices.Count > 0 ? Account.Reader(name, indices) : new Account(name, []);
+    }
+
+    private Account AsShipper(Account account, JsonNode append)
+    {
+        if (account.OwnRole is not null)
+            file.Refuse(append, "append does not go with application or read", "give further rights with roles");
+
+        var indices = Patterns(append);
+        return indices.Count > 0 ? Account.Shipper(account.Name, indices) : account;
+    }
+
+    private Account AsMonitoring(Account account, JsonNode body)
+    {
+        if (account.OwnRole is not null)
+            file.Refuse(body, "monitoring does not go with application, read or append", "give further rights with roles");
+
+        return Account.Monitoring(account.Name);
+    }
+
+    private Account AsPerson(Account account, JsonNode body)
+    {
+        if (account.Target != nameof(Account.Reader))
+            file.Refuse(body, "own_password is only for a person, because a program reads its password from SSM", "delete it");
+
+        return account with { OwnsPassword = true };
+    }
+
+    private KeyChoice KeyChoiceOf(JsonNode? word)
+    {
+        if (word is null) return KeyChoice.None;
+
+        // The message does not repeat the value, because somebody may have pasted a key.
+        var choice = KeyChoice.Parse($"{word}");
+        if (choice is null)
+            file.Refuse(word, "api_key only says whether Quorum makes a key", $"write {KeyChoice.Choices}");
+
+        return choice ?? KeyChoice.None;
+    }
+
+    private Account WithRights(Account account, JsonNode word)
+    {
+        if (!account.KeepsItsRights)
+        {
+            file.Refuse(word, "rights is only for an application", "delete it, or add application: true");
+            return account;
+        }
+
+        var rights = ApplicationRole.Parse($"{word}");
+        if (rights is not null) return account.WithRights(rights.Value);
+
+        file.Refuse(word, $"{word} is no kind of rights", $"write {ApplicationRole.Choices}");
+        return account;
+    }
+
+    /// <summary>
+    /// Splits the items of a list as the command Reader splits its argument, and checks each pattern.
+    /// </summary>
+    private List<string> Patterns(JsonNode? list)
+    {
+        if (list is JsonArray items && items.Any(item => item is not JsonValue))
+            file.Refuse(list, "an item of the list is no index's name", "write names or patterns, such as shop-*");
+
+        var patterns = JsonTree.Texts(list).SelectMany(Split).ToList();
+        foreach (var problem in patterns.Select(RolePattern.ProblemWith))
+        {
+            if (problem is not null) file.Refuse(list, problem.What, problem.Remedy);
+        }
+
+        return patterns;
+    }
+
+    // An index's name can have neither a comma nor a space.
+    private static string[] Split(string item) =>
+        RolePattern.IsRegex(item) ? [item] : item.Split([',', ' '], StringSplitOptions.RemoveEmptyEntries);
+
+    [GeneratedRegex(@"\Assm:secrets(/[A-Za-z0-9._-]+)+\z")]
+    private static partial Regex PasswordReference();
+}

@@ -1,0 +1,60 @@
+using Quorum.Declarations.Known;
+using Quorum.Foundation;
+
+namespace Quorum.Declarations.Checks;
+
+/// <summary>Checks the three disk watermarks against each other, as Elasticsearch does.</summary>
+/// <param name="settings">The persistent settings that the cluster will have.</param>
+internal sealed class WatermarkOrder(IReadOnlyDictionary<string, string> settings)
+{
+    public const string Prefix = "cluster.routing.allocation.disk.watermark.";
+
+    private const string Headroom = ".max_headroom";
+
+    private static readonly (string Name, string Default, string Headroom)[] Marks =
+        [("low", "85%", "200gb"), ("high", "90%", "150gb"), ("flood_stage", "95%", "100gb")];
+
+    public Problem? Problem
+    {
+        get
+        {
+            var values = Marks.Select(mark => Given(mark.Name) ?? mark.Default).ToList();
+            var shown = $"the watermarks would be {Shown(values)}";
+            var shares = values.ConvertAll(EsValue.Share);
+
+            if (shares.TrueForAll(share => share is not null))
+                return Rise(shares) ? HeadroomProblem() : new(shown, "make them rise from low to flood_stage");
+            if (shares.Exists(share => share is not null))
+                return new(shown, "give all three as percentages, or all three as sizes");
+            if (!Fall(values.ConvertAll(EsValue.Bytes)))
+                return new(shown, "a size is free space, so make them fall from low to flood_stage");
+
+            var hasHeadroom = Marks.Any(mark => Given(mark.Name + Headroom) is not null);
+            return hasHeadroom ? new("max_headroom does not go with watermarks that are sizes", "delete it") : null;
+        }
+    }
+
+    private static string Shown(List<string> values) =>
+        string.Join(", ", Marks.Zip(values, (mark, value) => $"{mark.Name} {value}"));
+
+    private static bool Rise(List<double?> values) => !values.Zip(values.Skip(1)).Any(pair => pair.First > pair.Second);
+
+    private static bool Fall(List<double?> values) => !values.Zip(values.Skip(1)).Any(pair => pair.First < pair.Second);
+
+    private string? Given(string name) => settings.GetValueOrDefault(Prefix + name);
+
+    /// <summary>A watermark that is set has no headroom, unless that is set too.</summary>
+    private Problem? HeadroomProblem()
+    {
+        var given = Marks.Select(mark => Given(mark.Name + Headroom)).ToList();
+        if (given.TrueForAll(value => value is null)) return null;
+        if (given.Exists(value => EsValue.Bytes(value ?? "") < 0)) return new("a max_headroom is below 0", "delete it");
+
+        var values = Marks.Select((mark, index) => given[index] ?? (Given(mark.Name) is null ? mark.Headroom : "none"));
+        var shown = values.ToList();
+        var bytes = shown.ConvertAll(value => (double?)(EsValue.Bytes(value) ?? double.MaxValue));
+        if (Fall(bytes)) return null;
+
+        return new($"max_headroom would be {Shown(shown)}", "set all three, falling from low to flood_stage");
+    }
+}

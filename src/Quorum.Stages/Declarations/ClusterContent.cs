@@ -1,0 +1,198 @@
+using System.Net;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Quorum.Elasticsearch;
+
+namespace Quorum.Declarations;
+
+/// <summary>What a cluster has of the things that <c>cluster/</c> can declare.</summary>
+internal sealed partial class ClusterContent
+{
+    public Dictionary<Id, Definition> Stored { get; } = [];
+
+    public Dictionary<Id, Receipt> Receipts { get; } = [];
+
+    /// <summary>The transient settings. Each is in force instead of the persistent one of its name.</summary>
+    public Dictionary<string, JsonNode?> Transient { get; } = [];
+
+    /// <summary>Why a user's login in SSM does not work. Only a run that may read the logins can know.</summary>
+    public Dictionary<Id, string> BrokenLogins { get; } = [];
+
+    /// <summary>The settings of the planned <c>elasticsearch.yml</c> that have a single value.</summary>
+    public IReadOnlyDictionary<string, string> NodeSettings { get; set; } = new Dictionary<string, string>();
+
+    /// <summary>The kinds for which this Elasticsearch has no API, such as roles without security.</summary>
+    public HashSet<Kind> Unsupported { get; } = [];
+
+    /// <summary>The roles of an earlier release may not read synonym sets. Deploy renews them before it applies a file.</summary>
+    public bool HidesSynonyms { get; private set; }
+
+    public List<IndexSettings> Indices { get; } = [];
+
+    /// <summary>False when the cluster could not be asked.</summary>
+    public bool IsKnown { get; init; } = true;
+
+    public SortedSet<string> Repositories { get; } = ["quorum"];
+
+    public bool IsBasic { get; set; } = true;
+
+    /// <summary>Returns why a definition is too large for the connection to the cluster, or null if it fits.</summary>
+    public Func<Definition, string?> TooLarge { get; set; } = _ => null;
+
+    /// <summary>
+    /// The definitions that the last deployment had files for, as the cluster stores them. One that is gone is empty.
+    /// </summary>
+    public IReadOnlyList<Definition> Applied =>
+    [
+        .. from receipt in Receipts.Values
+           where receipt.Declared != Receipt.NoFile
+           orderby Array.IndexOf(Kind.InOrder, receipt.Id.Kind), receipt.Id.Name
+           select Stored.GetValueOrDefault(receipt.Id) ?? new Definition(receipt.Id, new JsonObject()),
+    ];
+
+    /// <summary>Whether exactly this definition was applied, and nobody has changed it in the cluster since.</summary>
+    public bool Has(Definition wanted)
+    {
+        var receipt = Receipts.GetValueOrDefault(wanted.Id);
+        if (receipt is null || receipt.Declared != wanted.Hash) return false;
+
+        return receipt.Stored == Stored.GetValueOrDefault(wanted.Id)?.Hash;
+    }
+
+    /// <summary>Reads what tells a change by hand. No file of the checkout has a part in it.</summary>
+    public static async Task<ClusterContent> ReadAppliedAsync(ElasticsearchClient client, CancellationToken cancellation)
+    {
+        var content = new ClusterContent();
+        await content.ReadSettingsAndReceiptsAsync(client, cancellation);
+        if (content.Receipts.Count > 0) await content.ReadDefinitionsAsync(client, cancellation);
+        await content.ReadSynonymsAsync(client, [], all: false, cancellation);
+        return content;
+    }
+
+    /// <returns>Null if nothing is declared and no earlier run left a receipt.</returns>
+    public static async Task<ClusterContent?> ReadAsync(
+        ElasticsearchClient client,
+        IReadOnlyList<Definition> declared,
+        CancellationToken cancellation,
+        bool always = false)
+    {
+        var content = new ClusterContent();
+        await content.ReadSettingsAndReceiptsAsync(client, cancellation);
+        if (declared.Count == 0 && content.Receipts.Count == 0 && !always) return null;
+
+        await content.ReadDefinitionsAsync(client, cancellation);
+        await content.ReadSynonymsAsync(client, declared, all: always, cancellation);
+
+        var mayRemove = content.Receipts.Keys.Except(declared.Select(definition => definition.Id)).Any();
+        var concernsIndices =
+            declared.Any(each => IsShardLimit(each.Id) || (IsTemplate(each.Id) && !content.Has(each)));
+        if (mayRemove || concernsIndices) content.Indices.AddRange(await client.IndexSettingsAsync(cancellation));
+
+        var changedKinds = declared.Where(each => !content.Has(each)).Select(each => each.Id.Kind).ToList();
+        if (changedKinds.Contains(Kind.Slm)) await content.ReadRepositoriesAsync(client, cancellation);
+
+        var mayNeedLicence = changedKinds.Intersect([Kind.Role, Kind.Ilm, Kind.Pipeline]).Any();
+        if (mayNeedLicence) await content.ReadLicenceAsync(client, cancellation);
+
+        return content;
+    }
+
+    /// <param name="others">The definitions that stay.</param>
+    /// <returns>One index or definition that uses the definition, or null if none does.</returns>
+    public string? UserOf(Definition definition, IReadOnlyCollection<Definition> others)
+    {
+        foreach (var (index, settings) in Indices)
+        {
+            var isInSettings = settings.Any(pair => Definition.UsedBySetting(pair.Key, pair.Value) == definition.Id);
+            if (isInSettings || IsTemplateOf(index, definition, others)) return $"index {index}";
+        }
+
+        var user = others.FirstOrDefault(other => other.Id != definition.Id && other.Uses.Contains(definition.Id));
+        return user?.Id.ToString();
+    }
+
+    /// <summary>Whether the template matches the index or its data stream, and no other template outranks it.</summary>
+    public static bool IsTemplateOf(string index, Definition template, IReadOnlyCollection<Definition> others)
+    {
+        var backing = BackingIndex().Match(index);
+        var name = backing.Success ? backing.Groups["stream"].Value : index;
+        if (!template.Matches(name)) return false;
+
+        return !others.Any(other => other.Matches(name) && other.Priority > template.Priority);
+    }
+
+    private static bool IsTemplate(Id id) => id.Kind == Kind.Template || id.Kind == Kind.Component;
+
+    private static bool IsShardLimit(Id id) => id.Name.EndsWith("_shards_per_node", StringComparison.Ordinal);
+
+    private async Task ReadSettingsAndReceiptsAsync(ElasticsearchClient client, CancellationToken cancellation)
+    {
+        var settings = await client.GivenSettingsAsync(cancellation);
+        foreach (var (name, value) in settings["transient"] as JsonObject ?? []) Transient[name] = value;
+        foreach (var (name, value) in settings["persistent"] as JsonObject ?? [])
+        {
+            var setting = new Definition(new(Kind.Setting, name), value!);
+            if (!name.StartsWith(Receipt.Prefix, StringComparison.Ordinal)) Stored[setting.Id] = setting;
+            else if (Receipt.Parse($"{setting.Body}") is { } receipt) Receipts[receipt.Id] = receipt;
+        }
+    }
+
+    private async Task ReadDefinitionsAsync(ElasticsearchClient client, CancellationToken cancellation)
+    {
+        foreach (var kind in Kind.InOrder.Except([Kind.Setting, Kind.Synonyms])) await ReadDefinitionsAsync(client, kind, cancellation);
+    }
+
+    /// <summary>Each set costs a request, so only those are read that a file or a receipt names, unless all are asked for.</summary>
+    private async Task ReadSynonymsAsync(
+        ElasticsearchClient client, IReadOnlyList<Definition> declared, bool all, CancellationToken cancellation)
+    {
+        var named = declared.SelectMany(definition => definition.Uses.Append(definition.Id)).Concat(Receipts.Keys);
+        var names = named.Where(id => id.Kind == Kind.Synonyms).Select(id => id.Name).ToHashSet();
+        try
+        {
+            if (all) names.UnionWith(await client.SynonymSetNamesAsync(cancellation) ?? []);
+            foreach (var id in names.Select(name => new Id(Kind.Synonyms, name)))
+            {
+                var body = await client.SynonymSetAsync(id.Name, cancellation);
+                if (body is null) Unsupported.Add(id.Kind);
+                else if (body.Count > 0) Stored[id] = new(id, body);
+            }
+        }
+        catch (ElasticsearchException denied)
+            when (denied.Status == HttpStatusCode.Forbidden && Receipts.Keys.All(id => id.Kind != Kind.Synonyms))
+        {
+            HidesSynonyms = true;
+        }
+    }
+
+    private async Task ReadDefinitionsAsync(ElasticsearchClient client, Kind kind, CancellationToken cancellation)
+    {
+        var answer = kind == Kind.Script
+            ? await client.StoredScriptsAsync(cancellation)
+            : await client.DefinitionsAsync(kind.Api, cancellation);
+        if (answer is null)
+        {
+            Unsupported.Add(kind);
+            return;
+        }
+
+        var definitions = kind.Read(answer);
+        if (kind == Kind.User) definitions = DeclaredUsers.Join(definitions, this);
+        foreach (var definition in definitions) Stored[definition.Id] = definition;
+    }
+
+    private async Task ReadRepositoriesAsync(ElasticsearchClient client, CancellationToken cancellation)
+    {
+        var repositories = await client.RepositoriesAsync(cancellation);
+        Repositories.UnionWith(repositories.Select(repository => repository.Name));
+    }
+
+    private async Task ReadLicenceAsync(ElasticsearchClient client, CancellationToken cancellation)
+    {
+        var answer = await client.DefinitionsAsync("/_license", cancellation);
+        IsBasic = answer?["license"]?["type"]?.ToString() is null or "basic";
+    }
+
+    [GeneratedRegex(@"\.ds-(?<stream>.+?)(-\d{4}\.\d\d\.\d\d)?-\d{6}\z")]
+    private static partial Regex BackingIndex();
+}

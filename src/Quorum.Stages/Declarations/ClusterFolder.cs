@@ -1,0 +1,121 @@
+using System.Text;
+using Quorum.Declarations.Checks;
+using Quorum.Foundation;
+using Quorum.Input.Text;
+using Quorum.Rollout;
+using Quorum.Settings;
+
+namespace Quorum.Declarations;
+
+/// <summary>Reads the files of <c>cluster/</c>, without asking a cluster.</summary>
+internal static class ClusterFolder
+{
+    public const string Name = "cluster";
+
+    /// <summary>The number is limited because each definition has a receipt in the cluster's settings.</summary>
+    public const int MaxDefinitions = 500;
+
+    /// <returns>The definitions in the order in which they are applied. There are none without the folder.</returns>
+    /// <exception cref="StageException">A file is refused. The message lists each problem with its place.</exception>
+    public static IReadOnlyList<Definition> Read(
+        string root, ElasticsearchVersion version, ProfileNames? profiles = null, Findings? findings = null)
+    {
+        var folder = Path.Combine(root, Name);
+        // A broken link is an error. It must not count as a deleted folder.
+        if (!Path.Exists(folder) && new FileInfo(folder).LinkTarget is null) return [];
+
+        findings ??= new Findings(Name);
+        var files = new FolderListing(folder, profiles ?? ProfileNames.None, findings).Files();
+
+        var found = new Dictionary<Id, Definition>();
+        foreach (var (index, listed) in files.Index())
+        {
+            var path = listed.Path;
+            foreach (var definition in ReadFile(folder, listed, version, findings))
+            {
+                if (found.TryAdd(definition.Id, definition)) continue;
+
+                findings.Refuse(path, null, $"{definition.Id} is also in {found[definition.Id].Place}", "keep one");
+            }
+
+            if (index >= MaxDefinitions || found.Count > MaxDefinitions)
+            {
+                findings.Refuse(path, null, $"the folder has more than {MaxDefinitions} definitions", "declare fewer");
+                break;
+            }
+        }
+
+        findings.Require();
+        return [.. found.Values.OrderBy(definition => Array.IndexOf(Kind.InOrder, definition.Id.Kind))];
+    }
+
+    /// <summary>Returns warnings about what the files say validly, but perhaps by mistake.</summary>
+    public static IReadOnlyList<string> Warnings(QuorumSettings settings)
+    {
+        var findings = new Findings(Name);
+        var version = ElasticsearchVersion.Parse(settings.ElasticsearchVersion);
+        Read(settings.Root, version, ProfileNames.Of(settings), findings);
+        return findings.Warnings;
+    }
+
+    /// <summary>Returns the exception for problems that are found before anything is applied.</summary>
+    public static StageException Refused(IEnumerable<string> problems) => new(
+        string.Join(Environment.NewLine, problems),
+        $"correct the files named above, then {Advice.Again}; nothing in cluster/ was applied");
+
+    private static IEnumerable<Definition> ReadFile(
+        string folder, ListedFile listed, ElasticsearchVersion version, Findings findings)
+    {
+        var text = ReadText(folder, listed, findings);
+        if (text is null) return [];
+
+        var file = new SourceFile(text, findings);
+        var kind = listed.Kind;
+        var root = kind.IsPlain(listed.Path) ? file.ReadPlain(kind) : file.Read();
+        if (root is null) return [];
+
+        var number = new Version(version.Major, version.Minor, version.Patch);
+        if (kind == Kind.Setting) return new SettingReview(file, number).Read(root);
+        if (kind == Kind.User)
+        {
+            var users = new UserReview(file, new(file, number));
+            return root.Select(user => users.Read(user.Key, user.Value)).OfType<Definition>();
+        }
+
+        var body = PastedBody.Read(kind, root, file);
+        if (body is null) return [];
+
+        var definition = new Review(file, number).Read(new(kind, listed.Name), body);
+        return definition is null ? [] : [definition with { Profile = listed.Profile }];
+    }
+
+    private static TextFile? ReadText(string folder, ListedFile listed, Findings findings)
+    {
+        var path = listed.Path;
+        try
+        {
+            using var reader = new BinaryReader(File.OpenRead(Path.Combine(folder, path)));
+
+            // An oversized file is still read in part, to report what else is wrong with it.
+            var most = listed.Kind.MaxBytes;
+            var length = reader.BaseStream is { CanSeek: true, Length: > 0 and var known } ? known : long.MaxValue;
+            var bytes = reader.ReadBytes((int)Math.Min(length, 4 * most));
+            if (bytes.Length > most) RefuseIfLegacyTemplate(listed, bytes, findings);
+            return TextFile.Read(path, bytes, findings, most);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            FolderListing.RefuseUnreadable(path, error, findings);
+            return null;
+        }
+    }
+
+    private static void RefuseIfLegacyTemplate(ListedFile listed, byte[] bytes, Findings findings)
+    {
+        var text = new TextFile(listed.Path, Encoding.UTF8.GetString(TextFile.WithoutMark(bytes)));
+
+        // Syntax errors are not reported, because the text may be cut off.
+        var body = new SourceFile(text, findings: new()).Read();
+        if (body is not null) PastedBody.RefuseLegacy(listed.Kind, body, new SourceFile(text, findings));
+    }
+}

@@ -1,0 +1,121 @@
+using System.IO.Enumeration;
+using System.Text.Json.Nodes;
+using Quorum.Declarations.Known;
+using Quorum.Secrets;
+
+namespace Quorum.Declarations;
+
+/// <summary>A template, policy, role or the like: as a file declares it, or as the cluster stores it.</summary>
+/// <param name="Place">The file and line. It is empty for a definition that the cluster stores.</param>
+internal sealed record Definition(Id Id, JsonNode Body, string Place = "")
+{
+    /// <summary>The account of a declared user. It is null for every other definition.</summary>
+    public Account? Account { get; init; }
+
+    /// <summary>The SSM parameter, below the cluster's path, with a new user's password.</summary>
+    public string? InitialPassword { get; init; }
+
+    /// <summary>The profile that the file is named after, or null if the file is for all profiles.</summary>
+    public string? Profile { get; init; }
+
+    /// <summary>Whether this is a stored user that was disabled because its entry left the file.</summary>
+    public bool IsDisabled { get; init; }
+
+    /// <summary>
+    /// The version of Elasticsearch that a file was read for. It is null for what the cluster stores.
+    /// </summary>
+    public Version? Version { get; init; }
+
+    /// <summary>The users of a stored account that somebody has disabled by hand.</summary>
+    public IReadOnlyList<string> DisabledUsers { get; init; } = [];
+
+    /// <summary>The users of a stored account that have lost Quorum's metadata, because a PUT replaces it.</summary>
+    public IReadOnlyList<string> UnmarkedUsers { get; init; } = [];
+
+    public string Hash => JsonTree.Hash(Body);
+
+    /// <summary>Whether the definition comes with Elasticsearch, or belongs to another part of Quorum.</summary>
+    public bool IsBuiltIn => Id.IsQuorums || Id.Name.StartsWith('.') || JsonTree.Leaves(Body).Any(MarksAsBuiltIn);
+
+    public long Priority => long.TryParse($"{Body["priority"]}", out var priority) ? priority : 0;
+
+    /// <summary>The definitions that this one refers to by name, except those that it marks as optional.</summary>
+    public IEnumerable<Id> Uses
+    {
+        get
+        {
+            if (Id.Kind == Kind.User || Id.Kind == Kind.OtherUser) return Named(Kind.Role, "roles");
+            if (Id.Kind == Kind.Pipeline) return CalledPipelines().Concat(StoredScripts.CallsIn(Body).Select(call => call.Script));
+            if (Id.Kind == Kind.Ilm) return AwaitedPolicies();
+            if (Id.Kind == Kind.Template || Id.Kind == Kind.Component) return UsedByTemplate();
+            return [];
+        }
+    }
+
+    /// <summary>
+    /// The definitions that must exist. A pipeline needs none, because it may compute the name of the next pipeline,
+    /// or work without it. What a lifecycle policy waits for is checked apart, because Quorum's own policy counts too.
+    /// So is a synonym set, because a cluster that does not exist yet is known to have none.
+    /// </summary>
+    public IEnumerable<Id> Needs => Id.Kind == Kind.Pipeline || Id.Kind == Kind.Setting || Id.Kind == Kind.Ilm
+        ? []
+        : Uses.Where(id => id.Kind != Kind.Synonyms && id.Name != Account?.OwnRole?.Name);
+
+    public bool Matches(string index)
+    {
+        if (Id.Kind != Kind.Template) return false;
+
+        var patterns = JsonTree.Texts(Body["index_patterns"]);
+        return patterns.Any(pattern => FileSystemName.MatchesSimpleExpression(pattern, index, ignoreCase: false));
+    }
+
+    public static Id? UsedBySetting(string indexSetting, string value)
+    {
+        if (value is "" or "_none") return null;
+
+        return indexSetting switch
+        {
+            "index.lifecycle.name" or "lifecycle.name" => new(Kind.Ilm, value),
+            "index.default_pipeline" or "default_pipeline" => new(Kind.Pipeline, value),
+            "index.final_pipeline" or "final_pipeline" => new(Kind.Pipeline, value),
+            _ when indexSetting.Split('.') is [.., "analysis", "filter", _, "synonyms_set"] => new(Kind.Synonyms, value),
+            _ => null,
+        };
+    }
+
+    private bool MarksAsBuiltIn((string Path, JsonNode? Value) leaf) => (leaf.Path, $"{leaf.Value}") switch
+    {
+        ("metadata._reserved", "true") => true,
+        ("metadata.managed_by", "quorum") => true,
+        ("_meta.managed_by", "fleet") => true,
+        ("_meta.managed" or "policy._meta.managed", "true") => BuiltIns.ManagedNames.Has(Id.Name),
+        _ => false,
+    };
+
+    private IEnumerable<Id> CalledPipelines() =>
+        from leaf in JsonTree.Leaves(Body)
+        where leaf.Path.EndsWith("].pipeline.name", StringComparison.Ordinal)
+        let processor = leaf.Value?.Parent as JsonObject
+        where $"{processor?["ignore_missing_pipeline"]}" != "true"
+        select new Id(Kind.Pipeline, $"{leaf.Value}");
+
+    private IEnumerable<Id> AwaitedPolicies() =>
+        from leaf in JsonTree.Leaves(Body)
+        where leaf.Path.EndsWith(".actions.wait_for_snapshot.policy", StringComparison.Ordinal)
+        select new Id(Kind.Slm, $"{leaf.Value}");
+
+    private IEnumerable<Id> UsedByTemplate()
+    {
+        var settings = JsonTree.Leaves(Body["template"]?["settings"]);
+        var usedBySettings = settings
+            .SelectMany(leaf => JsonTree.Texts(leaf.Value).Select(value => UsedBySetting(leaf.Path, value)))
+            .OfType<Id>();
+
+        var components = Named(Kind.Component, "composed_of");
+        var optional = Named(Kind.Component, "ignore_missing_component_templates");
+        return usedBySettings.Concat(components.Except(optional));
+    }
+
+    private IEnumerable<Id> Named(Kind kind, string field) =>
+        JsonTree.Texts(Body[field]).Select(name => new Id(kind, name));
+}

@@ -1,0 +1,150 @@
+using Quorum.Cluster;
+using Quorum.Cluster.Deployments;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Images;
+using Quorum.Pipeline;
+using Quorum.Rollout;
+using Quorum.Running;
+using Quorum.Settings;
+
+namespace Quorum.Declarations.Deploying;
+
+/// <summary>
+/// Checks, plans and applies the folder <c>cluster/</c>. It reports nothing if the team has never had that folder.
+/// </summary>
+/// <exception cref="StageException">A file is refused.</exception>
+internal sealed class ClusterDeclarations(StageContext context)
+{
+    private readonly IReadOnlyList<Definition> _declared = Read(context.Settings);
+
+    /// <summary>The hash of each definition, which a later plan compares. It is null if nothing is declared.</summary>
+    public Dictionary<string, string>? Hashes => _declared.Count == 0 ? null : DeclarationsHistory.HashesOf(_declared);
+
+    /// <summary>The values of each definition, with secrets masked. It is null if nothing is declared.</summary>
+    public Dictionary<string, string>? Values => _declared.Count == 0 ? null : DeclarationsHistory.ValuesOf(_declared);
+
+    private DeclarationsPlanner Planner => new(context.Settings, _declared);
+
+    private DeclarationsDeployer Deployer => field ??= new(context, _declared);
+
+    public static IReadOnlyList<Definition> Read(QuorumSettings settings)
+    {
+        var version = ElasticsearchVersion.Parse(settings.ElasticsearchVersion);
+        var declared = ClusterFolder.Read(settings.Root, version, ProfileNames.Of(settings));
+        return settings.Kibana ? [.. declared.Select(DeclaredUsers.WithKibana)] : declared;
+    }
+
+    public bool DiffersFrom(Dictionary<string, string>? earlier) =>
+        !DeclarationsHistory.HashesOf(_declared).ToHashSet().SetEquals(earlier ?? []);
+
+    /// <inheritdoc cref="DeclarationsHistory.Cuts"/>
+    public IEnumerable<string> CutsSince(Dictionary<string, string>? values) =>
+        values is null ? [] : DeclarationsHistory.Cuts(_declared, values);
+
+    /// <summary>Describes how the folder differs from that of an earlier plan, and adds the warnings.</summary>
+    public string Since(Dictionary<string, string>? earlier, Dictionary<string, string>? values = null)
+    {
+        var changes = DeclarationsHistory.Changes(_declared, earlier ?? [], values);
+        var warnings = Planner.WarningsWithoutCluster(isNew: false);
+        return DeclarationsPlanner.Text([.. changes, .. warnings]);
+    }
+
+    /// <param name="cluster">The cluster to compare with, or null if there is none.</param>
+    public Task<(string Text, bool Changes)> PlanAsync(
+        ProvisionedCluster? cluster, CancellationToken cancellation, bool isNew = false, bool keepsImage = false) =>
+        Planner.PlanAsync(cluster, isNew, keepsImage, cancellation);
+
+    /// <summary>Refuses what the plan would refuse. Deploy calls this before it changes anything.</summary>
+    /// <param name="digest">The digest of the image to deploy, or null if the registry does not have it.</param>
+    /// <returns>The plan's warnings.</returns>
+    public async Task<KeyValuePair<string, string>[]> CheckAsync(string? digest, CancellationToken cancellation)
+    {
+        if (_declared.Count == 0) return [];
+
+        var deployedVersions = await context.DeployedImages.VersionsAsync(cancellation);
+        var isNew = deployedVersions.Count == 0;
+
+        ProvisionedCluster? cluster = null;
+        var keepsImage = false;
+        try
+        {
+            if (!isNew)
+            {
+                cluster = await context.FindClusterAsync(cancellation);
+                var deployed = await context.DeployedImages.SingleAsync(cancellation);
+                keepsImage = deployed.Image.Digest == digest;
+            }
+        }
+        catch (StageException)
+        {
+            // A later stage may repair the cluster, so the files are checked without it.
+        }
+
+        var plan = await PlanAsync(cluster, cancellation, isNew, keepsImage);
+        var warnings = DeclarationsPlanner.WarningsIn(plan.Text);
+        return [.. warnings.Select(warning => KeyValuePair.Create(StageOutcome.Warning, warning))];
+    }
+
+    /// <summary>Refuses before the roll what would fail after it, such as a reference to a missing policy.</summary>
+    public async Task RequireAsync(ProvisionedCluster cluster, CancellationToken cancellation)
+    {
+        if (_declared.Count == 0) return;
+
+        try
+        {
+            if (await cluster.HasFormedAsync(cancellation)) await Deployer.RequireAsync(cluster, cancellation);
+        }
+        catch (ElasticsearchException)
+        {
+            // The roll may repair the cluster, and this check runs again after the roll.
+        }
+    }
+
+    /// <summary>Says whether the folder may differ from what was last deployed. It sends no request to the cluster.</summary>
+    public async Task<bool> MayHaveChangedAsync(CancellationToken cancellation)
+    {
+        var deployed = await context.Deployed.ReadAsync(cancellation);
+        return deployed.Logins is not null || deployed.Definitions?.Content != HashOf(_declared);
+    }
+
+    /// <inheritdoc cref="DeclarationsDeployer.ApplyLoginsAsync"/>
+    public Task ApplyLoginsAsync(
+        ProvisionedCluster cluster, Func<Task> guard, IProgress<StageProgress> progress, CancellationToken cancellation) =>
+        Deployer.ApplyLoginsAsync(cluster, guard, progress, cancellation);
+
+    /// <summary>Applies what the running nodes take, while the roll cannot go on. The caller holds the cluster's lock.</summary>
+    /// <returns>What was applied and what waits for the roll, in sentences.</returns>
+    /// <exception cref="StageException">A file is refused, and no roll would cure that. Nothing was applied.</exception>
+    public async Task<IReadOnlyList<string>> ApplyBeforeTheRollAsync(
+        ProvisionedCluster cluster, IProgress<StageProgress> progress, CancellationToken cancellation)
+    {
+        await RequireAsync(cluster, cancellation);
+        var told = await Deployer.ApplyWhatNeedsNoRollAsync(cluster, progress, cancellation);
+
+        var keys = await Deployer.AlignKeysAsync(cluster, StageOutcome.Unchanged("", ""), cancellation);
+        return [.. told, .. keys.Facts.Select(fact => $"{fact.Key}: {fact.Value}")];
+    }
+
+    /// <summary>
+    /// Applies the folder, and then updates the rights of all API keys. The caller holds the cluster's lock.
+    /// </summary>
+    /// <returns>The roll's outcome, with what was done here.</returns>
+    /// <exception cref="UndoneException">The folder was not applied, or the keys were not checked.</exception>
+    public async Task<StageOutcome> ApplyAsync(
+        ProvisionedCluster cluster,
+        StageOutcome outcome,
+        IProgress<StageProgress> progress,
+        CancellationToken cancellation)
+    {
+        var applying = Deployer.ApplyFolderAsync(cluster, outcome, progress, cancellation);
+        outcome = await UndoneException.OnFailureAsync($"{DeclarationsDeployer.Title} is not applied", applying);
+
+        var aligning = Deployer.AlignKeysAsync(cluster, outcome, cancellation);
+        return await UndoneException.OnFailureAsync("the API keys are not checked", aligning);
+    }
+
+    /// <summary>Two checkouts with the same hash declare the same.</summary>
+    public static string HashOf(IEnumerable<Definition> declared) =>
+        ShortHash.Of(declared.Select(definition => $"{definition.Id} {definition.Hash}").Order(StringComparer.Ordinal));
+}

@@ -1,0 +1,223 @@
+using Quorum.Declarations.Simulation;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Logins;
+using Quorum.Pipeline;
+using Quorum.Secrets;
+
+namespace Quorum.Declarations.Deploying;
+
+/// <summary>Applies <c>cluster/</c> to a provisioned cluster, and reports the changes in the stage's outcome.</summary>
+internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<Definition> declared)
+{
+    public const string Title = ClusterFolder.Name + "/";
+
+    // What was done before the roll is reported together with the rest.
+    private readonly List<Change> _beforeTheRoll = [];
+    private AccountKeys? _keys;
+
+    /// <summary>Refuses before the roll what the running nodes refuse, unless the deployment may cure it.</summary>
+    /// <exception cref="StageException">A change cannot be made.</exception>
+    public async Task RequireAsync(ProvisionedCluster cluster, CancellationToken cancellation)
+    {
+        var content = await DeclarationsReader.ReadAsync(cluster, ClusterUse.Deploy, declared, cancellation);
+        if (content is null) return;
+
+        var set = await CheckedChangesAsync(cluster, content, cancellation);
+        var refusals = await TryOutAsync(cluster, set, content, cancellation);
+        if (refusals.Count == 0) return;
+
+        var outlook = await Outlook.OfAsync(context, keepsImage: false, changed: [], cancellation);
+        refusals.RemoveAll(outlook.MayCure);
+        if (refusals.Count > 0) throw ClusterFolder.Refused(refusals);
+    }
+
+    /// <returns>The changes to make, or null if nothing is declared and no earlier run left a receipt.</returns>
+    private async Task<ChangeSet?> ChangesAsync(ProvisionedCluster cluster, CancellationToken cancellation)
+    {
+        var content = await DeclarationsReader.ReadAsync(cluster, ClusterUse.Deploy, declared, cancellation);
+        if (content is null) return null;
+
+        await LoginProbe.TryAsync(cluster, content, declared, cancellation);
+        return await CheckedChangesAsync(cluster, content, cancellation);
+    }
+
+    private async Task<ChangeSet> CheckedChangesAsync(
+        ProvisionedCluster cluster, ClusterContent content, CancellationToken cancellation)
+    {
+        var set = ChangeSet.Between(content, declared, ProfileNames.Of(context.Settings));
+
+        var users = await UsersAsync(cluster, cancellation);
+        await users.RequirePasswordsAsync(set, cancellation);
+        await users.RequireTunnelForKeysAsync(set, cancellation);
+        return set;
+    }
+
+    /// <summary>Applies the removed and the new logins, with their roles and API keys.</summary>
+    /// <param name="guard">Runs before the first change, and not at all if there is none.</param>
+    public async Task ApplyLoginsAsync(
+        ProvisionedCluster cluster, Func<Task> guard, IProgress<StageProgress> progress, CancellationToken cancellation)
+    {
+        var content = await DeclarationsReader.ReadAsync(cluster, ClusterUse.Deploy, declared, cancellation);
+        if (content is null) return;
+
+        var logins = (await CheckedChangesAsync(cluster, content, cancellation)).OfLogins();
+        if (!logins.Acts) return;
+
+        await guard();
+        var applier = await ApplierAsync(cluster, cancellation);
+        await applier.ApplyAsync(logins, cancellation);
+        _beforeTheRoll.AddRange(logins.Changes.Except(applier.NotRemoved));
+
+        await AlignKeysAsync(cluster, StageOutcome.Unchanged("", ""), cancellation);
+        foreach (var change in _beforeTheRoll) progress.Report(new(Title, $"{change}"));
+    }
+
+    public async Task<StageOutcome> ApplyFolderAsync(
+        ProvisionedCluster cluster,
+        StageOutcome outcome,
+        IProgress<StageProgress> progress,
+        CancellationToken cancellation)
+    {
+        ChangeSet? set;
+        try
+        {
+            set = await ChangesAsync(cluster, cancellation);
+        }
+        catch (ElasticsearchException) when (!Directory.Exists(Path.Combine(context.Settings.Root, ClusterFolder.Name)))
+        {
+            // Without the folder there are at most leftovers, and the next run removes them.
+            return outcome;
+        }
+
+        if (set is null && _beforeTheRoll.Count == 0) return outcome;
+
+        // The removed logins may have been the last thing that the folder declared.
+        set ??= new([], []);
+        await NoteMissingFilesAsync(cluster, set, cancellation);
+
+        IEnumerable<string> warnings = [];
+        if (set.Acts)
+        {
+            var applier = await ApplierAsync(cluster, cancellation);
+            warnings = await applier.ApplyAsync(set, cancellation);
+            set = set with { Changes = [.. set.Changes.Except(applier.NotRemoved)] };
+        }
+
+        var done = set.Changes.Where(change => change.Acts).ToList();
+        foreach (var change in done) progress.Report(new(Title, $"{change}"));
+        return WithChanges(outcome, set with { Changes = [.. _beforeTheRoll, .. set.Changes] }, [.. _beforeTheRoll, .. done], warnings);
+    }
+
+    /// <returns>What was applied and what waits for the roll, in sentences.</returns>
+    public async Task<IReadOnlyList<string>> ApplyWhatNeedsNoRollAsync(
+        ProvisionedCluster cluster, IProgress<StageProgress> progress, CancellationToken cancellation)
+    {
+        var content = await DeclarationsReader.ReadAsync(cluster, ClusterUse.Deploy, declared, cancellation);
+        if (content is null) return Describe(_beforeTheRoll, waiting: []);
+
+        await LoginProbe.TryAsync(cluster, content, declared, cancellation);
+        var set = await CheckedChangesAsync(cluster, content, cancellation);
+        var waiting = set.HeldUpBy(
+        [
+            .. await TryOutAsync(cluster, set, content, cancellation),
+            .. await DeclarationsSimulation.RefusalsAsync(cluster, content, declared, cancellation),
+        ]);
+
+        var rest = set with { Changes = [.. set.Changes.Except(waiting)] };
+        var applier = await ApplierAsync(cluster, cancellation);
+        if (rest.Acts) await applier.ApplyAsync(rest, cancellation);
+
+        var done = rest.Changes.Where(change => change.Acts).Except(applier.NotRemoved).ToList();
+        foreach (var change in done) progress.Report(new(Title, $"{change}"));
+
+        return Describe([.. _beforeTheRoll, .. done], waiting);
+    }
+
+    private static List<string> Describe(IReadOnlyList<Change> done, IReadOnlyList<Change> waiting)
+    {
+        (string What, IReadOnlyList<Change> Changes)[] parts = [("was applied without the roll", done), ("waits for the roll", waiting)];
+        var told = parts.Where(part => part.Changes.Count > 0);
+        return [.. told.Select(part => $"Of {Title}, this {part.What}: {string.Join("; ", part.Changes)}.")];
+    }
+
+    private static async Task<List<string>> TryOutAsync(
+        ProvisionedCluster cluster, ChangeSet set, ClusterContent content, CancellationToken cancellation)
+    {
+        var deploy = await cluster.ClientAsync(ClusterUse.Deploy, cancellation);
+        var superuser = await cluster.ClientAsync(ClusterUse.Admin, cancellation);
+        return await new Trial(deploy, superuser).RefusalsAsync(set, content, cancellation);
+    }
+
+    /// <summary>Gives each API key the rights that its login has.</summary>
+    public async Task<StageOutcome> AlignKeysAsync(
+        ProvisionedCluster cluster, StageOutcome outcome, CancellationToken cancellation)
+    {
+        var logins = await cluster.Secrets.Store.NamesAsync(cluster.Secrets.Names.Logins, cancellation);
+        if (logins.Count == 0) return outcome;
+
+        var superuser = await cluster.ClientAsync(ClusterUse.Admin, cancellation);
+        var keys = new AccountKeys(cluster.Secrets.Store, cluster.Secrets.Names, superuser, context.Clock);
+        if (_keys is not null) keys.IncludeChangesOf(_keys);
+        _keys = keys;
+
+        var usesKeys = declared.Any(DeclaredUsers.HasKey) || logins.Any(PublishedKeys.IsAboutAKey);
+        try
+        {
+            await keys.AlignAllAsync(cancellation);
+        }
+        catch (ElasticsearchException away) when (away.IsTemporary && !usesKeys)
+        {
+            // The superuser cannot log in while the bastion is down. A team with no key from Quorum can still deploy.
+            return outcome.With(StageOutcome.Warning, $"the API keys were not looked at: {away.Message}");
+        }
+
+        return keys.AddTo(outcome);
+    }
+
+    /// <summary>
+    /// Marks the receipts of definitions that stay without a file. No deployment puts them back, so a change by hand
+    /// is not reported for them.
+    /// </summary>
+    private static async Task NoteMissingFilesAsync(ProvisionedCluster cluster, ChangeSet set, CancellationToken cancellation)
+    {
+        var marked = set.Changes
+            .Where(change => change is { Verb: Verb.Keep, Receipt.Declared: not Receipt.NoFile })
+            .Select(change => change.Receipt! with { Declared = Receipt.NoFile })
+            .ToDictionary(receipt => Receipt.SettingOf(receipt.Id), string? (receipt) => receipt.Text);
+        if (marked.Count == 0) return;
+
+        var deploy = await cluster.ClientAsync(ClusterUse.Deploy, cancellation);
+        await deploy.PutSettingsAsync(marked, cancellation);
+    }
+
+    private static async Task<Applier> ApplierAsync(ProvisionedCluster cluster, CancellationToken cancellation)
+    {
+        var deploy = await cluster.ClientAsync(ClusterUse.Deploy, cancellation);
+        var superuser = await cluster.ClientAsync(ClusterUse.Admin, cancellation);
+        var users = await UsersAsync(cluster, cancellation);
+        return new(deploy, superuser, users);
+    }
+
+    private static StageOutcome WithChanges(
+        StageOutcome outcome, ChangeSet set, List<Change> done, IEnumerable<string> warnings)
+    {
+        outcome = outcome.With(Title, done.Count == 0 ? "nothing to change" : string.Join("; ", done));
+        if (set.ByHand.Count > 0) outcome = outcome.With("Made by hand, left alone", string.Join(", ", set.ByHand));
+
+        var notDone = set.Changes.Except(done).Select(change => $"{change}");
+        foreach (var warning in notDone.Concat(warnings)) outcome = outcome.With(StageOutcome.Warning, warning);
+
+        outcome = outcome.Advising(DeclaredUsers.HowToDelete(set));
+        if (done.Count == 0) return outcome;
+
+        var summary = $"{outcome.Summary}; {Words.Count(done.Count, "change")} from {Title}{set.Losses}";
+        return outcome with { Result = StageResult.Changed, Summary = summary };
+    }
+
+    private static async Task<DeclaredUsers> UsersAsync(ProvisionedCluster cluster, CancellationToken cancellation)
+    {
+        var superuser = await cluster.ClientAsync(ClusterUse.Admin, cancellation);
+        return new(cluster.Secrets.Store, cluster.Secrets.Names, superuser);
+    }
+}

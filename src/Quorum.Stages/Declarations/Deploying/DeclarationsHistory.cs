@@ -1,0 +1,62 @@
+namespace Quorum.Declarations.Deploying;
+
+/// <summary>Records <c>cluster/</c> for a plan, and compares the folder with the record of an earlier plan.</summary>
+internal static class DeclarationsHistory
+{
+    public static Dictionary<string, string> HashesOf(IReadOnlyList<Definition> declared) =>
+        declared.ToDictionary(definition => $"{definition.Id}", definition => definition.Hash);
+
+    public static Dictionary<string, string> ValuesOf(IReadOnlyList<Definition> declared)
+    {
+        var values =
+            from definition in declared
+            from value in JsonTree.Flat(definition.Body)
+            select ($"{definition.Id}: {value.Key}", value.Value);
+        return values.ToDictionary();
+    }
+
+    /// <summary>Returns the lines of a plan that leads from the earlier record to the declared definitions.</summary>
+    public static IEnumerable<string> Changes(
+        IReadOnlyList<Definition> declared,
+        Dictionary<string, string> earlierHashes,
+        Dictionary<string, string>? earlierValues)
+    {
+        var hashes = HashesOf(declared);
+        foreach (var (id, _) in hashes.Except(earlierHashes))
+        {
+            var existed = earlierHashes.ContainsKey(id);
+            yield return existed ? $"update {id}" : $"create {id}";
+            if (!existed || earlierValues is null) continue;
+
+            var before = Below(id, earlierValues);
+            var after = Below(id, ValuesOf(declared));
+            foreach (var difference in JsonTree.Differences(before, after)) yield return $"    {difference}";
+        }
+
+        foreach (var id in earlierHashes.Keys.Except(hashes.Keys))
+        {
+            var isUser = id.StartsWith($"{Kind.User.Noun} ", StringComparison.Ordinal);
+            yield return isUser ? $"disable {id}" : $"remove {id}, unless it is in use";
+        }
+    }
+
+    /// <summary>Returns a line for each retention that is shorter than in the earlier record.</summary>
+    public static IEnumerable<string> Cuts(IReadOnlyList<Definition> declared, Dictionary<string, string> earlierValues)
+    {
+        var values = ValuesOf(declared);
+        return
+            from definition in declared
+            let before = Below($"{definition.Id}", earlierValues)
+            from cut in Retention.Cuts(definition.Id, before.Count == 0 ? null : before, Below($"{definition.Id}", values))
+            select cut;
+    }
+
+    /// <summary>Returns the values of one definition by their paths.</summary>
+    private static Dictionary<string, string> Below(string id, Dictionary<string, string> values)
+    {
+        var prefix = $"{id}: ";
+        return values
+            .Where(value => value.Key.StartsWith(prefix, StringComparison.Ordinal))
+            .ToDictionary(value => value.Key[prefix.Length..], value => value.Value);
+    }
+}

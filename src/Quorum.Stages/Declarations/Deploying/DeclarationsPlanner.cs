@@ -1,0 +1,135 @@
+using Quorum.Declarations.Fit;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Images;
+using Quorum.Images.Config;
+using Quorum.Pipeline;
+using Quorum.Rollout;
+using Quorum.Secrets;
+using Quorum.Settings;
+
+namespace Quorum.Declarations.Deploying;
+
+/// <summary>Writes the part of a plan that tells what applying <c>cluster/</c> would change.</summary>
+internal sealed class DeclarationsPlanner(QuorumSettings settings, IReadOnlyList<Definition> declared)
+{
+    private const string WarningPrefix = "warning: ";
+    private const string NoCluster = "there is no cluster to ask";
+
+    public static string Text(IEnumerable<string> lines) => string.Concat(lines.Select(line => $"{line}\n"));
+
+    public static IEnumerable<string> WarningsIn(string plan) => plan.Split('\n')
+        .Where(line => line.StartsWith(WarningPrefix, StringComparison.Ordinal))
+        .Select(line => line[WarningPrefix.Length..]);
+
+    /// <param name="keepsImage">Whether the nodes will keep the image that they run.</param>
+    /// <exception cref="StageException">A file is refused.</exception>
+    public async Task<(string Text, bool Changes)> PlanAsync(
+        ProvisionedCluster? cluster, bool isNew, bool keepsImage, CancellationToken cancellation)
+    {
+        if (cluster is null) return PlanWithoutCluster(NoCluster, isNew);
+
+        var (content, whyUnread) = await TryReadAsync(cluster, cancellation);
+        if (whyUnread is not null) return PlanWithoutCluster(whyUnread, isNew && whyUnread == NoCluster);
+        if (content is null) return ("", false);
+
+        var triedLogins = await LoginProbe.TryAsync(cluster, content, declared, cancellation);
+        List<string> notCompared = triedLogins ? [] : ["not compared: the users' passwords, which this run cannot try"];
+        if (content.HidesSynonyms) notCompared.Add("not compared: the synonym sets, which Quorum may read after the next Deploy");
+
+        var set = ChangesThatFit(content);
+        var simulationWarnings = await SimulateAsync(cluster, content, keepsImage, cancellation);
+        return (Text([.. set.Lines(), .. notCompared, .. Warnings(content), .. simulationWarnings]), set.Acts);
+    }
+
+    /// <summary>
+    /// Checks the files without asking a cluster. A new cluster has the Basic licence, unless it asks for a trial.
+    /// </summary>
+    /// <exception cref="StageException">A file is refused.</exception>
+    public IEnumerable<string> WarningsWithoutCluster(bool isNew)
+    {
+        var nodeSettings = DeclarationsReader.NodeSettings(settings);
+        var licence = nodeSettings.GetValueOrDefault("xpack.license.self_generated.type");
+        var asksForTrial = string.Equals(licence, "trial", StringComparison.OrdinalIgnoreCase);
+        return Warnings(new ClusterContent { IsKnown = isNew, IsBasic = !asksForTrial, NodeSettings = nodeSettings });
+    }
+
+    private async Task<(ClusterContent? Content, string? WhyUnread)> TryReadAsync(
+        ProvisionedCluster cluster, CancellationToken cancellation)
+    {
+        try
+        {
+            if (!await cluster.HasFormedAsync(cancellation)) return (null, NoCluster);
+
+            var nodes = await cluster.NodesAsync(cancellation);
+            if (nodes is []) return (null, "no slot has an instance");
+
+            var content = await DeclarationsReader.ReadAsync(cluster, ClusterUse.Smoke, declared, cancellation);
+            return (content, null);
+        }
+        catch (Exception unread) when (unread is ElasticsearchException or StageException)
+        {
+            return (null, unread.Message);
+        }
+    }
+
+    private (string Text, bool Changes) PlanWithoutCluster(string why, bool isNew)
+    {
+        if (declared.Count == 0) return ("", false);
+
+        var steps = declared.Select(definition => $"apply {definition.Id}");
+        return (Text([.. steps, $"not compared: {why}", .. WarningsWithoutCluster(isNew)]), true);
+    }
+
+    /// <summary>Adds the misfits to a refusal, so that all problems are told at once.</summary>
+    private ChangeSet ChangesThatFit(ClusterContent content)
+    {
+        try
+        {
+            return ChangeSet.Between(content, declared, ProfileNames.Of(settings));
+        }
+        catch (StageException refused)
+        {
+            throw ClusterFolder.Refused([refused.Message, .. Misfits(content)[true]]);
+        }
+    }
+
+    private IEnumerable<string> Warnings(ClusterContent content)
+    {
+        var objections = new Objections(content, declared);
+        var misfits = Misfits(content);
+
+        List<string> refusals = [.. objections.Refusals, .. misfits[true]];
+        if (refusals.Count > 0) throw ClusterFolder.Refused(refusals);
+
+        List<string> warnings = [.. ClusterFolder.Warnings(settings), .. objections.Warnings, .. misfits[false]];
+        return warnings.Select(warning => WarningPrefix + warning);
+    }
+
+    /// <returns>The refusals under true, and the warnings under false.</returns>
+    private ILookup<bool, string> Misfits(ClusterContent content)
+    {
+        var version = ElasticsearchVersion.Parse(settings.ElasticsearchVersion);
+        var image = new Lazy<NodeImage>(() => PlannedImage.ReadSource(settings).Node);
+        var planned = new PlannedCluster(settings.Infra.Slots, version, image);
+        return new FitCheck(planned, content, declared).Misfits()
+            .ToLookup(misfit => misfit.IsRefused, misfit => $"{misfit}");
+    }
+
+    /// <summary>
+    /// Lets the cluster judge the changed definitions. What the deployment may cure is only a warning.
+    /// </summary>
+    private async Task<IEnumerable<string>> SimulateAsync(
+        ProvisionedCluster cluster, ClusterContent content, bool keepsImage, CancellationToken cancellation)
+    {
+        var refusals = await DeclarationsSimulation.RefusalsAsync(cluster, content, declared, cancellation);
+        if (refusals.Count == 0) return [];
+
+        var changed = declared.Where(definition => !content.Has(definition));
+        var outlook = await Outlook.OfAsync(cluster.Context, keepsImage, changed, cancellation);
+        var certain = refusals.FindAll(refusal => !outlook.MayCure(refusal));
+        if (certain.Count > 0) throw ClusterFolder.Refused(certain);
+
+        return refusals.Select(refusal => $"{WarningPrefix}as it runs now, {refusal}");
+    }
+}

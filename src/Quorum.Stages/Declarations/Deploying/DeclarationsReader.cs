@@ -1,0 +1,47 @@
+using System.Text;
+using Quorum.Clients.Access;
+using Quorum.Images.Config;
+using Quorum.Input.Text;
+using Quorum.Pipeline;
+using Quorum.Secrets;
+using Quorum.Settings;
+
+namespace Quorum.Declarations.Deploying;
+
+/// <summary>Reads what a provisioned cluster has of the things that <c>cluster/</c> declares.</summary>
+internal static class DeclarationsReader
+{
+    /// <returns>Null if nothing is declared and no earlier run left a receipt.</returns>
+    public static async Task<ClusterContent?> ReadAsync(
+        ProvisionedCluster cluster, ClusterUse use, IReadOnlyList<Definition> declared, CancellationToken cancellation)
+    {
+        var client = await cluster.ClientAsync(use, cancellation);
+        var content = await ClusterContent.ReadAsync(client, declared, cancellation);
+        if (content is null) return null;
+
+        if (cluster.Connections.ByCommands) content.TooLarge = TooLargeForACommand;
+        content.NodeSettings = NodeSettings(cluster.Context.Settings);
+        return content;
+    }
+
+    /// <summary>
+    /// Returns the settings of <c>elasticsearch.yml</c>. The image's own checks tell what is wrong there.
+    /// </summary>
+    public static Dictionary<string, string> NodeSettings(QuorumSettings settings)
+    {
+        var path = Path.Combine(settings.ImageFolder, ProfilesSettings.PathOf(settings));
+        var file = File.Exists(path) ? TextFile.Read(SettingsFile.Path, File.ReadAllBytes(path), new()) : null;
+        var given = file is null ? [] : SettingsFile.Read(file, new());
+        return given.Where(each => each.Values.Count == 1).ToDictionary(each => each.Name, each => each.Values[0]);
+    }
+
+    private static string? TooLargeForACommand(Definition definition)
+    {
+        var body = Encoding.UTF8.GetBytes(definition.Body.ToJsonString());
+        var size = CurlScript.Pack(body).Length;
+        if (size <= CurlScript.MaxBodyCharacters) return null;
+
+        return $"it has {size >> 10} KiB when packed, "
+            + $"and a command of Systems Manager takes {CurlScript.MaxBodyCharacters >> 10} KiB";
+    }
+}

@@ -1,0 +1,30 @@
+using Quorum.Declarations.Simulation;
+using Quorum.Pipeline;
+using Quorum.Secrets;
+
+namespace Quorum.Declarations.Deploying;
+
+/// <summary>Has a provisioned cluster simulate the changed templates, component templates and pipelines.</summary>
+internal static class DeclarationsSimulation
+{
+    /// <summary>Returns what Elasticsearch refuses. The check needs a run that may log in as the superuser.</summary>
+    public static async Task<List<string>> RefusalsAsync(
+        ProvisionedCluster cluster,
+        ClusterContent content,
+        IReadOnlyList<Definition> declared,
+        CancellationToken cancellation)
+    {
+        var simulator = new Simulator(() => cluster.ClientAsync(ClusterUse.Admin, cancellation), content);
+        var refusals = new List<string>();
+        try
+        {
+            await foreach (var refusal in simulator.RefusalsAsync(declared, cancellation)) refusals.Add(refusal);
+        }
+        catch (Exception error) when (error is not OperationCanceledException)
+        {
+            // A person with read-only access gets a plan without this check.
+        }
+
+        return refusals;
+    }
+}

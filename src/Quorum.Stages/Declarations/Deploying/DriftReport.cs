@@ -1,0 +1,73 @@
+using Quorum.Clients.Aws;
+using Quorum.Cluster;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Pipeline;
+using Quorum.Secrets;
+using Quorum.Stack.Company;
+
+namespace Quorum.Declarations.Deploying;
+
+/// <summary>What a smoke test finds changed by hand, in what was deployed from <c>cluster/</c> and in the firewall.</summary>
+internal sealed record DriftReport(IReadOnlyList<string> Changes)
+{
+    private IReadOnlyList<string> Unread { get; init; } = [];
+
+    private bool TriedLogins { get; init; } = true;
+
+    public IEnumerable<KeyValuePair<string, string>> Facts
+    {
+        get
+        {
+            foreach (var warning in Changes.Concat(Unread)) yield return new(StageOutcome.Warning, warning);
+            if (!TriedLogins) yield return new("not compared", "the users' passwords, which this run cannot try");
+        }
+    }
+
+    /// <summary>The text that <c>nightly-issue.sh</c> reads. It is empty when nothing is known.</summary>
+    public string ForTheIssue
+    {
+        get
+        {
+            if (Changes.Count > 0) return string.Join('\n', Changes);
+
+            return Unread.Count == 0 ? "none" : "";
+        }
+    }
+
+    /// <summary>Reads as the smoke user. A failure is only reported, because the smoke test has its own verdict.</summary>
+    public static async Task<DriftReport> ReadAsync(ProvisionedCluster cluster, CancellationToken cancellation)
+    {
+        var context = cluster.Context;
+        var report = await OfTheFolderAsync(cluster, cancellation);
+        try
+        {
+            var stack = await context.Provisioning().ReadAsync(context.Settings, cancellation);
+            var rules = await AwsFailures.Explain(
+                "The security groups were not compared",
+                ForeignRules.Right,
+                () => ForeignRules.ReadAsync(context.Aws.Ec2, stack.Graph, cancellation));
+            return report with { Changes = [.. rules.Dangers, .. report.Changes] };
+        }
+        catch (StageException unread)
+        {
+            return report with { Unread = [.. report.Unread, unread.Message] };
+        }
+    }
+
+    private static async Task<DriftReport> OfTheFolderAsync(ProvisionedCluster cluster, CancellationToken cancellation)
+    {
+        try
+        {
+            var client = await cluster.ClientAsync(ClusterUse.Smoke, cancellation);
+            var content = await ClusterContent.ReadAppliedAsync(client, cancellation);
+            var applied = content.Applied;
+            var triedLogins = await LoginProbe.TryAsync(cluster, content, applied, cancellation);
+            return new([.. Drift.SinceDeploy(content, applied)]) { TriedLogins = triedLogins };
+        }
+        catch (Exception unread) when (unread is StageException or ElasticsearchException)
+        {
+            return new([]) { Unread = [$"cluster/ was not compared: {unread.Message}"] };
+        }
+    }
+}

@@ -1,0 +1,88 @@
+using System.Net;
+using Quorum.Cluster;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Pipeline;
+using Quorum.Secrets;
+
+namespace Quorum.Declarations.Deploying;
+
+/// <summary>
+/// Tries the login that SSM has for each declared user. Elasticsearch shows no trace of a changed password, so there is
+/// no other way to notice one. A person who owns their password is left out.
+/// </summary>
+internal static class LoginProbe
+{
+    /// <summary>
+    /// A node takes a tenth of a second to check a password, and a command of the bastion takes longer.
+    /// </summary>
+    private const int AtOnce = 8;
+
+    /// <summary>Adds the logins that do not work to <see cref="ClusterContent.BrokenLogins"/>.</summary>
+    /// <returns>False if this run may not read the logins, or got no answer.</returns>
+    public static async Task<bool> TryAsync(
+        ProvisionedCluster cluster,
+        ClusterContent content,
+        IReadOnlyList<Definition> declared,
+        CancellationToken cancellation)
+    {
+        var users = declared
+            .Where(definition => definition.Id.Kind == Kind.User && definition.Body[DeclaredUsers.OwnPasswordField] is null)
+            .Select(user => content.Stored.GetValueOrDefault(user.Id))
+            .OfType<Definition>()
+            .Where(stored => !stored.IsDisabled)
+            .ToList();
+        if (users.Count == 0) return true;
+
+        try
+        {
+            var ours = await cluster.ClientAsync(ClusterUse.Smoke, cancellation);
+            var trust = await cluster.LoginAsync(ClusterUse.Smoke, cancellation);
+            if (trust is null) return true;
+
+            // The logins are tried on a node that has just let one in, so that a 401 is about the password.
+            await ours.AuthenticateAsync(cancellation);
+            foreach (var some in users.Chunk(AtOnce))
+            {
+                var checks = some.Select(user => WhyBrokenAsync(cluster, trust, ours.LastMember, user, cancellation));
+                foreach (var (user, why) in some.Zip(await Task.WhenAll(checks)))
+                {
+                    if (why is not null) content.BrokenLogins[user.Id] = why;
+                }
+            }
+
+            return true;
+        }
+        catch (Exception unread) when (unread is StageException or ElasticsearchException)
+        {
+            return false;
+        }
+    }
+
+    private static async Task<string?> WhyBrokenAsync(
+        ProvisionedCluster cluster, ClusterLogin trust, Uri node, Definition user, CancellationToken cancellation)
+    {
+        var published = await cluster.Secrets.Logins.CredentialsAsync(user.Id.Name, cancellation);
+        if (published is null) return "its login is missing in SSM";
+        if (user.DisabledUsers.Contains(published.User)) return null;
+
+        var login = trust with
+        {
+            User = published.User,
+            PasswordParameter = cluster.Secrets.Names.UserPassword(published.User),
+            Password = published.Password,
+        };
+        try
+        {
+            var client = cluster.Connections.Client(login, [node], ClusterConnections.Route.Own);
+            await client.AuthenticateAsync(cancellation);
+            return null;
+        }
+        catch (ElasticsearchException refused) when (refused.Status == HttpStatusCode.Unauthorized)
+        {
+            var account = new Account(user.Id.Name, [.. user.Uses.Select(role => role.Name)]);
+            var hint = account.Target == nameof(Account.Reader) ? $" ({DeclaredUsers.OwnPasswordField}: true lets a person keep it)" : "";
+            return $"the password of {published.User} is not the one in SSM{hint}";
+        }
+    }
+}

@@ -1,0 +1,62 @@
+using System.Text;
+using Quorum.Images;
+using Quorum.Pipeline;
+using Quorum.Rollout;
+
+namespace Quorum.Declarations.Deploying;
+
+/// <summary>Tells whether the nodes may accept after the deployment what they refuse now.</summary>
+/// <param name="MayBringPlugins">A plugin adds settings, field types, analyzers and processors.</param>
+/// <param name="ChangesScripting">Settings decide which scripts and databases a pipeline may use.</param>
+internal sealed record Outlook(bool ChangesVersion, bool ChangesImage, bool MayBringPlugins, bool ChangesScripting)
+{
+    /// <summary>These words mark a mistake in the form, which no plugin cures.</summary>
+    private static readonly string[] OfTheForm =
+    [
+        "unknown parameter [", "unsupported parameters", "required property is missing", "failed to parse value",
+        "failed to parse setting", "not dynamically updateable", "refuses role ", "refuses user ",
+        "refuses lifecycle policy ",
+    ];
+
+    private static readonly string[] OfFiles = ["IOException", "file", "hunspell", "database"];
+
+    private static readonly string[] OfScripting = ["script", "regex", "database"];
+
+    /// <param name="changed">The definitions that the same run applies.</param>
+    public static async Task<Outlook> OfAsync(
+        StageContext context, bool keepsImage, IEnumerable<Definition> changed, CancellationToken cancellation)
+    {
+        var changesScripting = changed.Any(each =>
+            each.Id.Kind == Kind.Setting && each.Id.Name.Split('.')[0] is "script" or "ingest");
+        if (keepsImage)
+            return new(ChangesVersion: false, ChangesImage: false, MayBringPlugins: false, changesScripting);
+
+        var deployed = await context.DeployedImages.VersionsAsync(cancellation);
+
+        // A patch release brings no new field or type.
+        var planned = ElasticsearchVersion.Parse(context.Settings.ElasticsearchVersion);
+        var series = $"{planned.Major}.{planned.Minor}.";
+        var changesVersion = deployed.Any(version => !version.StartsWith(series, StringComparison.Ordinal));
+
+        // Quorum knows all attributes of an image just if it is Elastic's, and runs no step of the team's.
+        var source = PlannedImage.ReadSource(context.Settings);
+        var dockerfile = Encoding.UTF8.GetString(source.Context.Dockerfile);
+        var mayBringPlugins = !source.Attributes.AreAll || Mentions(dockerfile, ["elasticsearch-plugin"]);
+        return new(changesVersion, ChangesImage: true, mayBringPlugins, changesScripting);
+    }
+
+    /// <param name="refusal">A line that begins with its place, and goes on with "Elasticsearch refuses".</param>
+    public bool MayCure(string refusal)
+    {
+        if (ChangesVersion) return true;
+        if (Mentions(refusal, OfTheForm)) return false;
+
+        // The reason follows the place and the definition's name, and their words must not count.
+        var reason = refusal.Split(": ", 3)[^1];
+        var needsImage = MayBringPlugins || Mentions(reason, OfFiles) || Mentions(reason, OfScripting);
+        return (ChangesImage && needsImage) || (ChangesScripting && Mentions(reason, OfScripting));
+    }
+
+    private static bool Mentions(string text, string[] words) =>
+        Array.Exists(words, word => text.Contains(word, StringComparison.OrdinalIgnoreCase));
+}

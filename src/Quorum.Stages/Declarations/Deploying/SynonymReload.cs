@@ -1,0 +1,72 @@
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Pipeline;
+using Quorum.Rollout;
+using Quorum.Secrets;
+using Quorum.Snapshots;
+
+namespace Quorum.Declarations.Deploying;
+
+/// <summary>
+/// Gives each copy its synonyms after a restore, or after all nodes have started at once. A copy that starts before the synonyms'
+/// own index goes on without them, and no health or drift shows it.
+/// </summary>
+internal sealed class SynonymReload(ProvisionedCluster cluster)
+{
+    private static readonly TimeSpan ForMaster = TimeSpan.FromMinutes(1), ForShards = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(2);
+
+    /// <summary>The command's own work is done, so a failure here is only a warning.</summary>
+    public async Task<StageOutcome> AddToAsync(StageOutcome outcome, CancellationToken cancellation)
+    {
+        List<string> indices = [];
+        try
+        {
+            var client = await cluster.ClientAsync(ClusterUse.Admin, cancellation);
+            if (!await UntilAsync("a master", ForMaster, () => HasMasterAsync(client, cancellation), cancellation)) return outcome;
+
+            indices = [.. (await client.IndexSettingsAsync(cancellation)).Where(UsesSynonyms).Select(index => index.Name)];
+            if (indices is []) return outcome;
+
+            var isReady = await UntilAsync("the synonyms", ForShards, () => IsReadyAsync(client, indices, cancellation), cancellation);
+            await client.ReloadSynonymsAsync(indices, cancellation);
+            return isReady ? outcome.With("Synonyms", $"reloaded in {RestoreSelection.Listed(indices)}") : Unsure(outcome, indices);
+        }
+        catch (Exception e) when (e is ElasticsearchException or StageException or TransientPortException or RefusedPortException)
+        {
+            return indices is [] ? outcome : Unsure(outcome, indices);
+        }
+    }
+
+    private static bool UsesSynonyms(IndexSettings index) =>
+        !index.IsClosed && index.All.Any(setting => Definition.UsedBySetting(setting.Key, setting.Value)?.Kind == Kind.Synonyms);
+
+    private static StageOutcome Unsure(StageOutcome outcome, List<string> indices) => outcome.With(
+        StageOutcome.Warning,
+        $"{RestoreSelection.Listed(indices)} may search without synonyms; once the cluster is green, see {Advice.Docs("synonyms")}");
+
+    /// <summary>Nodes that have just started refuse logins until they have the security index.</summary>
+    private static async Task<bool> HasMasterAsync(ElasticsearchClient client, CancellationToken cancellation)
+    {
+        try
+        {
+            return await client.WhyAwayAsync(cancellation) is null;
+        }
+        catch (ElasticsearchException)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>A copy that has no node yet will find the synonyms by itself. One that is starting may have missed them.</summary>
+    private static async Task<bool> IsReadyAsync(ElasticsearchClient client, List<string> indices, CancellationToken cancellation)
+    {
+        var copies = await client.ShardsAsync(cancellation);
+        var isStarting = copies.Any(copy => copy.State == ShardState.Initializing && indices.Contains(copy.Index));
+        var ofSets = copies.Where(copy => copy.Primary && copy.Index.StartsWith(".synonyms-", StringComparison.Ordinal));
+        return !isStarting && ofSets.All(copy => copy.Serves);
+    }
+
+    private ValueTask<bool> UntilAsync(string what, TimeSpan limit, Func<Task<bool>> holds, CancellationToken cancellation) =>
+        new Wait(what, limit, Pause, cluster.Context.Clock).UntilAsync(holds, cancellation);
+}

@@ -1,0 +1,76 @@
+using Quorum.Foundation;
+
+namespace Quorum.Declarations;
+
+/// <summary>Finds what was changed by hand, and does not show in the stored body of a definition.</summary>
+internal static class Drift
+{
+    /// <returns>What Deploy must mend of a user, or null if there is nothing.</returns>
+    public static string? ToMend(Definition stored, ClusterContent content)
+    {
+        if (stored.UnmarkedUsers.Count > 0) return $"{Words.List(stored.UnmarkedUsers)} was replaced by hand";
+
+        return content.BrokenLogins.GetValueOrDefault(stored.Id);
+    }
+
+    /// <summary>
+    /// Returns what Deploy leaves as it is. People disable a user or set a transient value in an emergency, and the
+    /// next push must not take that back.
+    /// </summary>
+    public static IEnumerable<Change> ToLeave(Definition wanted, ClusterContent content)
+    {
+        var stored = content.Stored.GetValueOrDefault(wanted.Id);
+        var problems = (stored?.DisabledUsers ?? []).Select(Disabled).Append(Hidden(wanted, content));
+        return
+            from problem in problems.OfType<Problem>()
+            let why = $"{problem} → {problem.Remedy}"
+            select new Change(Verb.Leave, wanted.Id, Wanted: null, stored, Receipt: null, why);
+    }
+
+    /// <summary>
+    /// Describes how the cluster differs from what the last Deploy left. It does not compare the files, because the
+    /// checkout may be ahead of the cluster.
+    /// </summary>
+    public static IEnumerable<string> SinceDeploy(ClusterContent content, IReadOnlyList<Definition> declared)
+    {
+        foreach (var definition in declared.Where(each => !content.Unsupported.Contains(each.Id.Kind)))
+        {
+            var receipt = content.Receipts.GetValueOrDefault(definition.Id);
+            if (receipt is null || receipt.Stored == Receipt.Pending) continue;
+
+            var stored = content.Stored.GetValueOrDefault(definition.Id);
+            var why = Changed(stored, receipt, content);
+            if (why is not null) yield return $"{definition.Id}: {why} → {Advice.Deploy} puts it back";
+
+            foreach (var left in ToLeave(stored ?? definition, content)) yield return $"{left.Id}: {left.Why}";
+        }
+    }
+
+    private static string? Changed(Definition? stored, Receipt receipt, ClusterContent content)
+    {
+        if (stored is null) return "it was deleted by hand";
+
+        return ToMend(stored, content) ?? (stored.Hash == receipt.Stored ? null : "it was changed by hand");
+    }
+
+    private static Problem? Disabled(string user)
+    {
+        var enable = AsSuperuser($"/_security/user/{user}/_enable");
+        return new(
+            $"{user} was disabled by hand, and cannot log in", $"take it out of users.yml, or enable it: {enable}");
+    }
+
+    private static Problem? Hidden(Definition setting, ClusterContent content)
+    {
+        var transient = setting.Id.Kind == Kind.Setting ? content.Transient.GetValueOrDefault(setting.Id.Name) : null;
+        if (transient is null || JsonTree.Texts(transient).SequenceEqual(JsonTree.Texts(setting.Body))) return null;
+
+        var name = setting.Id.Name;
+        var value = JsonTree.LooksSecret(name, transient) ? "(secret)" : string.Join(", ", JsonTree.Texts(transient));
+        var clear = AsSuperuser(Kind.Setting.Api).With("--curl-body", $$$"""{"transient":{"{{{name}}}":null}}""");
+        return new($"the transient value {value} was set by hand, and is in force instead", $"clear it: {clear}");
+    }
+
+    private static Advice AsSuperuser(string path) =>
+        Advice.To("Curl", path).With("--curl-method", "PUT").With("--curl-as", "elastic");
+}

@@ -1,0 +1,28 @@
+namespace Quorum.Declarations;
+
+/// <summary>Tells that a changed template does not reach the indices that exist, which people often expect.</summary>
+internal static class ExistingIndices
+{
+    /// <param name="all">The definitions that the cluster will have.</param>
+    /// <returns>Null when the change is not one of a template, or no index matches it.</returns>
+    public static string? NoteOn(Change change, ClusterContent content, IReadOnlyCollection<Definition> all)
+    {
+        var changesBody = change.Verb == Verb.Create || change.Differences.Any();
+        if (change.Wanted is null || !change.Acts || !changesBody) return null;
+
+        var templates = all.Where(each => each.Id.Kind == Kind.Template && IsOrUses(each, change.Id)).ToList();
+        var indices = content.Indices.Select(index => index.Name)
+            .Where(index => templates.Exists(template => ClusterContent.IsTemplateOf(index, template, all)))
+            .ToList();
+        if (indices.Count == 0) return null;
+
+        var which = indices.Count == 1
+            ? $"the existing index {indices[0]} stays as it is"
+            : $"{indices.Count} existing indices stay as they are, such as {indices[0]}";
+        return $"{which}; only new indices get this, a data stream at its next rollover";
+    }
+
+    private static bool IsOrUses(Definition template, Id id) =>
+        template.Id == id
+        || (id.Kind == Kind.Component && JsonTree.Texts(template.Body["composed_of"]).Contains(id.Name));
+}

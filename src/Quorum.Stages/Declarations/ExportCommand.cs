@@ -1,0 +1,127 @@
+using System.Text.Json.Nodes;
+using Quorum.Cluster;
+using Quorum.Declarations.Deploying;
+using Quorum.Foundation;
+using Quorum.Pipeline;
+using Quorum.Running;
+using Quorum.Secrets;
+using Quorum.Settings;
+
+namespace Quorum.Declarations;
+
+/// <summary>Writes what was made by hand in the cluster into <c>cluster/</c>. It overwrites no file.</summary>
+internal sealed record ExportCommand : Command
+{
+    public override Effect Effect => Effect.ChangesThisMachine;
+
+    public override Task<StageOutcome> RunAsync(CommandRun run) => ExportAsync(run, write: true);
+
+    public override Task<StageOutcome> PreviewAsync(CommandRun run) => ExportAsync(run, write: false);
+
+    private async Task<StageOutcome> ExportAsync(CommandRun run, bool write)
+    {
+        var declared = ClusterDeclarations.Read(run.Settings).Select(definition => definition.Id).ToList();
+        var cluster = await run.Context.FindClusterAsync(run.Cancellation);
+        var client = await cluster.ClientAsync(ClusterUse.Smoke, run.Cancellation);
+        var content = (await ClusterContent.ReadAsync(client, [], run.Cancellation, always: true))!;
+
+        var folder = Path.Combine(run.Settings.Root, ClusterFolder.Name);
+        var (files, leftOut) = Collect(run.Context, folder, content, declared);
+        if (content.HidesSynonyms) leftOut.Add($"left out the synonym sets: Quorum may read them after {Advice.Deploy}");
+        if (write)
+        {
+            foreach (var (path, body) in files) Write(Path.Combine(folder, path), body);
+        }
+
+        var warnings = leftOut.Select(text => KeyValuePair.Create(StageOutcome.Warning, text));
+        return Outcome(files.Count, write).With([.. warnings, .. NotOfPeople(content, declared)]);
+    }
+
+    /// <summary>Names what is left out although nothing marks it as built in.</summary>
+    private static IEnumerable<KeyValuePair<string, string>> NotOfPeople(ClusterContent content, List<Id> declared) =>
+        from stored in content.Stored.Values
+        where !stored.IsBuiltIn && ElasticsOwn.Includes(stored) && !declared.Contains(stored.Id)
+        select KeyValuePair.Create($"{stored.Id}", "left out, because Elasticsearch or Kibana made it");
+
+    private StageOutcome Outcome(int files, bool write)
+    {
+        if (files == 0) return StageOutcome.Unchanged(Name, "nothing to write");
+
+        var what = $"{Words.Count(files, "file")} into {ClusterFolder.Name}/";
+        return write
+            ? StageOutcome.Changed(Name, $"wrote {what}").Advising(Advice.Plan)
+            : StageOutcome.Planned(Name, $"would write {what}");
+    }
+
+    /// <summary>Returns the files to write by their paths, and a line for each thing that is left out.</summary>
+    private static (Dictionary<string, JsonObject> Files, List<string> LeftOut) Collect(
+        StageContext context, string folder, ClusterContent content, List<Id> declared)
+    {
+        var files = new Dictionary<string, JsonObject>(StringComparer.OrdinalIgnoreCase);
+        var leftOut = new List<string>();
+        var declaresSettings = declared.Exists(id => id.Kind == Kind.Setting);
+
+        foreach (var found in ChangeSet.Between(content, []).ByHand.Except(declared).Where(id => id.Kind != Kind.User))
+        {
+            // All settings share one file. Everything else has a file of its own.
+            var body = content.Stored[found].Body;
+            var isSetting = found.Kind == Kind.Setting;
+            var path = isSetting ? "settings.json" : $"{found.Kind.Folder}/{found.Name}.json";
+            var alone = isSetting ? new JsonObject { [found.Name] = body.DeepClone() } : body.AsObject();
+            var isTaken = Path.Exists(Path.Combine(folder, path))
+                || (isSetting ? declaresSettings : files.ContainsKey(path));
+
+            var why = WhyLeftOut(found, alone, isTaken) ?? WhyUnreadable(context, found, path, alone);
+            if (why is not null) leftOut.Add($"left out {found}: {why}");
+            else if (!files.TryAdd(path, alone)) files[path][found.Name] = body.DeepClone();
+        }
+
+        return (files, leftOut);
+    }
+
+    private static string? WhyLeftOut(Id id, JsonObject body, bool isTaken)
+    {
+        if (id.Kind == Kind.OtherUser) return "its password cannot be read";
+        if (JsonTree.Leaves(body).Any(leaf => JsonTree.LooksSecret(leaf.Path, leaf.Value)))
+            return "it seems to hold a secret";
+        return isTaken ? "its file exists; add it by hand" : null;
+    }
+
+    /// <summary>Tries the file in a folder of its own, so that none is written that would stop the next plan.</summary>
+    private static string? WhyUnreadable(StageContext context, Id id, string path, JsonObject body)
+    {
+        const string noName = "a file cannot have its name";
+        if (id.Kind != Kind.Setting && !CanBeFileName(id.Name, context.Settings)) return noName;
+
+        var root = Directory.CreateTempSubdirectory("quorum-export-");
+        try
+        {
+            Write(Path.Combine(root.FullName, ClusterFolder.Name, path), body);
+            var version = Rollout.ElasticsearchVersion.Parse(context.Settings.ElasticsearchVersion);
+            var read = ClusterFolder.Read(root.FullName, version);
+            return read is [var only] && only.Id == id ? null : noName;
+        }
+        catch (Exception refused) when (refused is StageException or PathTooLongException)
+        {
+            return refused.Message.Split(" → ")[0];
+        }
+        finally
+        {
+            root.Delete(recursive: true);
+        }
+    }
+
+    /// <summary>A name that ends like a profile's would be read as that profile's variant of another file.</summary>
+    private static bool CanBeFileName(string name, QuorumSettings settings)
+    {
+        char[] forbidden = [.. "/\\:*?\"<>|", .. Path.GetInvalidFileNameChars()];
+        return name.IndexOfAny(forbidden) < 0 && ProfileNames.Of(settings).In(name) is null;
+    }
+
+    private static void Write(string path, JsonObject body)
+    {
+        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+        using var file = new StreamWriter(new FileStream(path, FileMode.CreateNew));
+        file.Write($"{body.ToJsonString(JsonFormats.Readable)}\n");
+    }
+}

@@ -1,0 +1,66 @@
+using Quorum.Foundation;
+using Quorum.Images.Config;
+
+namespace Quorum.Declarations.Fit;
+
+/// <summary>Holds the files that an analyzer names against the image. Without one, no index can be created.</summary>
+internal static class AnalysisFiles
+{
+    private const string Config = "config/", Home = "/usr/share/elasticsearch/";
+
+    public static IEnumerable<Misfit> Missing(Definition template, PlannedCluster cluster)
+    {
+        var settings = NewIndex.SettingsOf(template)
+            .Where(setting => setting.Name.StartsWith("index.analysis.", StringComparison.Ordinal))
+            .ToList();
+
+        return from setting in settings
+               from path in PathsIn(setting, settings)
+               where !Has(cluster.Image, path)
+               select Lacks(setting, path, cluster.Image);
+    }
+
+    /// <returns>Paths from Elasticsearch's home folder. That of a folder ends with a slash.</returns>
+    private static IEnumerable<string> PathsIn(GivenSetting setting, List<GivenSetting> all)
+    {
+        var parts = setting.Name.Split('.');
+        if (parts is not [_, _, _, _, .., var option] || setting.Value.Length == 0) return [];
+
+        if (option.EndsWith("_path", StringComparison.Ordinal) || option == "user_dictionary")
+            return [FromHome(setting.Value)];
+
+        // The ICU tokenizer takes pairs of a script and a file, such as Latn:rules.rbbi.
+        if (option == "rule_files") return setting.Value.Split(',').Select(pair => FromHome(pair.Split(':')[^1]));
+
+        var type = $"{setting.Name[..^option.Length]}type";
+        var isHunspell = all.Exists(other => other.Name == type && other.Value == "hunspell");
+        return isHunspell && option is "locale" or "language" or "lang" ? [$"{Config}hunspell/{setting.Value}/"] : [];
+    }
+
+    private static string FromHome(string written)
+    {
+        var path = written.Trim();
+        if (path.StartsWith(Home, StringComparison.Ordinal)) path = path[Home.Length..];
+        else if (!path.StartsWith('/')) path = Config + path;
+
+        var parts = path.Split('/').Where((part, place) => place == 0 || part is not ("" or "."));
+        return string.Join('/', parts);
+    }
+
+    private static bool Has(NodeImage image, string path) => path.EndsWith('/')
+        ? image.Files.Any(file => file.StartsWith(path, StringComparison.Ordinal))
+        : image.Files.Contains(path);
+
+    private static Misfit Lacks(GivenSetting setting, string path, NodeImage image)
+    {
+        Remedy remedy = path.StartsWith(Config, StringComparison.Ordinal)
+            ? $"correct the name, or add images/elasticsearch/{path}"
+            : "put the file below images/elasticsearch/config, and write its path from there";
+
+        if (image.FilesAreAll)
+            return new(setting.From, $"the image lacks {path}, which {setting.Name} names", remedy, IsRefused: true);
+
+        var problem = $"{setting.Name} names {path}, which the image does not get from its folder";
+        return new(setting.From, problem, $"unless the base image or the Dockerfile brings it, {remedy}");
+    }
+}

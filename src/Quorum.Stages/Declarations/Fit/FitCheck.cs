@@ -1,0 +1,174 @@
+using Quorum.Elasticsearch;
+using Quorum.Images.Config;
+using Quorum.Infra.Config;
+using Quorum.Snapshots;
+
+namespace Quorum.Declarations.Fit;
+
+/// <summary>
+/// Holds the definitions against the planned nodes, the image and each other. Unchanged definitions are checked too,
+/// because the nodes may be what changes. It sends no request.
+/// </summary>
+internal sealed class FitCheck
+{
+    public const string ClusterShardLimit = "cluster.routing.allocation.total_shards_per_node";
+
+    /// <summary>The copies of the security index, and of the indices that prove a roll and the smoke test.</summary>
+    private const int CopiesOfQuorum = 8;
+
+    private readonly PlannedCluster _cluster;
+    private readonly ClusterContent _content;
+    private readonly IReadOnlyList<Definition> _declared;
+    private readonly Dictionary<Id, Definition> _all;
+    private readonly Placement _placement;
+
+    public FitCheck(PlannedCluster cluster, ClusterContent content, IReadOnlyList<Definition> declared)
+    {
+        _cluster = cluster;
+        _content = content;
+        _declared = [.. declared.Where(definition => !content.Unsupported.Contains(definition.Id.Kind))];
+
+        _all = new(content.Stored);
+        foreach (var definition in _declared) _all[definition.Id] = definition;
+
+        var limit = Declared(Kind.Setting).FirstOrDefault(setting => setting.Id.Name == ClusterShardLimit);
+        _placement = new(cluster, limit is null ? null : new(ClusterShardLimit, $"{limit.Body}", limit));
+    }
+
+    /// <summary>Returns only what a file can mend. What was made by hand is not Quorum's to refuse.</summary>
+    public IEnumerable<Misfit> Misfits()
+    {
+        var templates = _all.Values.Where(definition => definition.Id.Kind == Kind.Template);
+        var indices = templates.Select(template => NewIndex.Of(template, _all)).ToList();
+
+        // A component that no template uses yet is judged as if one used it alone.
+        var unused = Declared(Kind.Component).Except(indices.SelectMany(index => index.Parts));
+        var ofComponents = unused.Select(component => NewIndex.Of(component, _all)).Where(FitsNoDataStream);
+        var withSettings = Declared(Kind.Component).Concat(Declared(Kind.Template));
+
+        IEnumerable<Misfit?> found =
+        [
+            .. Declared(Kind.Setting).Select(setting => OfWatermark(setting) ?? OfShardLimit(setting)),
+            .. Declared(Kind.Ilm).SelectMany(policy => OfPolicy(policy, indices)),
+            .. Declared(Kind.Ilm).SelectMany(OfAwaitedPolicies),
+            .. _declared.Select(OfBuiltInName),
+            .. withSettings.SelectMany(template => AnalysisFiles.Missing(template, _cluster)),
+            .. withSettings.SelectMany(OfSynonymSets),
+            .. indices.Concat(ofComponents).Select(OfPlacement),
+            .. indices.Select(OfRollover),
+        ];
+        return found.OfType<Misfit>().Where(misfit => misfit.In.Place.Length > 0).DistinctBy(misfit => $"{misfit}");
+    }
+
+    private IEnumerable<Definition> Declared(Kind kind) => _declared.Where(definition => definition.Id.Kind == kind);
+
+    private Misfit? OfWatermark(Definition setting)
+    {
+        var smallest = _cluster.DataSlots.Min(slot => slot.VolumeSize);
+        var objection = WatermarkFit.Against(setting.Id.Name, $"{setting.Body}", smallest);
+        if (objection is null) return null;
+
+        var problem = $"{setting.Id.Name}: {setting.Body} {objection.What}";
+        return new(setting, problem, objection.Remedy, objection.Treatment == Treatment.Refused);
+    }
+
+    private Misfit? OfShardLimit(Definition setting)
+    {
+        if (setting.Id.Name is not (ClusterShardLimit or "cluster.max_shards_per_node")) return null;
+
+        var limit = NewIndex.ToNumber($"{setting.Body}");
+        var nodes = _cluster.DataSlots.Count;
+        var needed = CopiesOfQuorum + _content.Indices.Sum(CopiesOf);
+        if (limit is null or < 1 || (long)limit * nodes >= needed) return null;
+
+        return new(
+            setting,
+            $"{setting.Id.Name}: {limit} leaves room for {limit * nodes} shard copies on {nodes} data nodes, "
+                + $"but the cluster needs {needed}",
+            $"raise it to more than {needed / nodes}",
+            IsRefused: true);
+    }
+
+    private static int CopiesOf(IndexSettings index)
+    {
+        var shards = NewIndex.ToNumber(index["index.number_of_shards"]) ?? 1;
+        var replicas = NewIndex.ToNumber(index["index.number_of_replicas"]) ?? 0;
+        return shards * (1 + replicas);
+    }
+
+    private IEnumerable<Misfit?> OfPolicy(Definition policy, List<NewIndex> indices)
+    {
+        var lifecycle = new Lifecycle(policy);
+        yield return lifecycle.WithoutReplicas();
+
+        // A template that does not fit from the start has its own misfit.
+        var users = indices.Where(index => index[Lifecycle.NameSetting]?.Value == policy.Id.Name)
+            .DefaultIfEmpty(NewIndex.Of(policy, _all))
+            .Where(index => _placement.Against(index) is null);
+        foreach (var index in users) yield return lifecycle.InPhases(index, _placement);
+    }
+
+    private IEnumerable<Misfit> OfAwaitedPolicies(Definition policy) =>
+        from awaited in policy.Uses
+        where !_all.ContainsKey(awaited) && !_content.Unsupported.Contains(awaited.Kind)
+        where awaited.Name != RepositoryGoal.Nightly.Id
+        select new Misfit(
+            policy,
+            $"the policy waits for a snapshot of {awaited}, which does not exist",
+            $"write {RepositoryGoal.Nightly.Id}, or add cluster/{Kind.Slm.Folder}/{awaited.Name}.json",
+            IsRefused: _content.IsKnown);
+
+    /// <summary>A node takes such a template. Its indices are then red, or silently have no synonyms.</summary>
+    private IEnumerable<Misfit> OfSynonymSets(Definition template) =>
+        from set in template.Uses
+        where set.Kind == Kind.Synonyms && !_all.ContainsKey(set)
+        let isCertain = _content.IsKnown && !_content.HidesSynonyms
+        select new Misfit(
+            template,
+            isCertain ? $"there is no {set}" : $"no file declares {set}, and the cluster was not asked for it",
+            $"correct the name, or add cluster/{set.Kind.Folder}/{set.Name}.json",
+            IsRefused: isCertain);
+
+    /// <summary>A running cluster tells its built-in definitions itself. For a new one they come from a list.</summary>
+    private Misfit? OfBuiltInName(Definition definition)
+    {
+        var isNewCluster = _content.IsKnown && _content.Stored.Count == 0;
+        var version = new Version(_cluster.Version.Major, _cluster.Version.Minor);
+        if (!isNewCluster || !BuiltInNames.Has(definition.Id, version)) return null;
+
+        return new(definition, $"{definition.Id} is built in", BuiltInNames.RemedyFor(definition.Id), IsRefused: true);
+    }
+
+    /// <summary>A built-in template may use the component, and its data streams begin in the hot tier.</summary>
+    private bool FitsNoDataStream(NewIndex index)
+    {
+        if (index[Placement.TierPreference] is not null) return true;
+
+        var hot = new GivenSetting(Placement.TierPreference, NodeRole.Hot, index.Template);
+        return _placement.Against(index.With([hot])) is not null;
+    }
+
+    private Misfit? OfPlacement(NewIndex index)
+    {
+        var misfit = _placement.Against(index);
+        if (misfit is null) return null;
+
+        // The setting may come from a component that was made by hand. The template's file can override it.
+        if (misfit.In.Place.Length == 0) misfit = misfit with { In = index.Template };
+
+        var harm = misfit.IsRefused ? "are red" : "stay yellow and halt every roll";
+        return misfit with { What = $"{misfit.What}, so the indices of {index.Template.Id} {harm}" };
+    }
+
+    private Misfit? OfRollover(NewIndex index)
+    {
+        var name = index[Lifecycle.NameSetting]?.Value;
+        var policy = name is null ? null : _all.GetValueOrDefault(new(Kind.Ilm, name));
+        if (policy is null) return null;
+
+        var misfit = new Lifecycle(policy).AgainstRollover(index);
+        return misfit is { In.Place.Length: 0 } ? misfit with { In = policy, What = OfStored(misfit) } : misfit;
+    }
+
+    private static string OfStored(Misfit misfit) => $"in {misfit.In.Id}, which has no file: {misfit.What}";
+}

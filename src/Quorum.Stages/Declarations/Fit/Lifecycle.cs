@@ -1,0 +1,127 @@
+using System.Text.Json.Nodes;
+using Quorum.Foundation;
+
+namespace Quorum.Declarations.Fit;
+
+/// <summary>Follows an index through the phases of its lifecycle policy. Its misfits are warnings.</summary>
+internal sealed class Lifecycle(Definition policy)
+{
+    public const string NameSetting = "index.lifecycle.name";
+
+    private const string AliasSetting = "index.lifecycle.rollover_alias";
+
+    /// <summary>The phases in their order, each with the tiers to which it moves an index.</summary>
+    private static readonly (string Name, string? Tiers)[] Phases =
+    [
+        ("hot", null),
+        ("warm", "data_warm,data_hot"),
+        ("cold", "data_cold,data_warm,data_hot"),
+        ("frozen", "data_frozen"),
+    ];
+
+    private bool RollsOver => Actions("hot")?["rollover"] is not null;
+
+    private bool Deletes => Actions("delete")?["delete"] is not null;
+
+    /// <summary>Returns the first phase's misfit, because an index does not get past that phase.</summary>
+    public Misfit? InPhases(NewIndex index, Placement placement)
+    {
+        foreach (var (phase, tiers) in Phases)
+        {
+            var actions = Actions(phase);
+            if (actions is null) continue;
+
+            var unshrinkable = Unshrinkable(index, actions["shrink"] as JsonObject, phase);
+            if (unshrinkable is not null) return unshrinkable;
+
+            index = index.With(SettingsOf(actions, tiers));
+            var misfit = placement.Against(index);
+            if (misfit is null) continue;
+
+            var problem = $"in the phase {phase}, {misfit.What}, so an index waits there for ever";
+            return new(policy, problem, misfit.Remedy);
+        }
+
+        return null;
+    }
+
+    /// <summary>A mounted snapshot needs no replica, because the repository is its second copy.</summary>
+    public Misfit? WithoutReplicas()
+    {
+        var unmounted = Phases.Select(phase => phase.Name)
+            .TakeWhile(phase => Actions(phase)?["searchable_snapshot"] is null);
+        var phase = unmounted.FirstOrDefault(each => $"{Allocate(Actions(each))?["number_of_replicas"]}" == "0");
+        if (phase is null) return null;
+
+        var problem = $"the phase {phase} takes the replicas away, so its indices fail the smoke test "
+            + "and halt every roll";
+        return new(policy, problem, "leave them one");
+    }
+
+    /// <summary>Holds the policy's rollover against the index template that names the policy.</summary>
+    public Misfit? AgainstRollover(NewIndex index)
+    {
+        if (index.IsOfADataStream) return Deletes && !RollsOver ? NeverRolled(index) : null;
+        if (!RollsOver) return null;
+
+        var alias = index[AliasSetting];
+        if (alias is null)
+        {
+            return new(
+                index.Template,
+                $"{policy.Id} rolls over, but these indices have neither a data stream nor {AliasSetting}; "
+                    + "the policy stops with an error, and deletes nothing",
+                $"add \"data_stream\": {{}}, or set {AliasSetting}, or delete the rollover");
+        }
+
+        var giver = index.Parts.FirstOrDefault(part => GivesAlias(part, alias.Value));
+        if (giver is null) return null;
+
+        return new(
+            giver,
+            $"every new index gets the rollover alias {alias.Value} from here, and then Elasticsearch "
+                + "refuses to roll over",
+            "delete it here, and give it only to the first index");
+    }
+
+    private static bool GivesAlias(Definition template, string alias) =>
+        template.Body["template"]?["aliases"] is JsonObject aliases && aliases.ContainsKey(alias);
+
+    private Misfit NeverRolled(NewIndex index) => new(
+        index.Template,
+        $"{policy.Id} has no rollover, so it can never delete the one index of such a data stream",
+        "add a rollover to its hot phase");
+
+    private Misfit? Unshrinkable(NewIndex index, JsonObject? shrink, string phase)
+    {
+        var shards = NewIndex.ToNumber($"{shrink?["number_of_shards"]}");
+        var isTemplates = index.Template.Id.Kind == Kind.Template;
+        if (shards is null or < 1 || !isTemplates || index.Shards % shards == 0) return null;
+
+        var before = Words.Count(index.Shards, "shard");
+        var problem = $"the phase {phase} cannot shrink the {before} of {index.Template.Id} to {shards}";
+        return new(policy, problem, $"choose a number that divides {index.Shards}");
+    }
+
+    /// <summary>Returns the index settings that the actions of one phase write.</summary>
+    private IEnumerable<GivenSetting> SettingsOf(JsonObject actions, string? tiers)
+    {
+        var migrates = $"{(actions["migrate"] as JsonObject)?["enabled"]}" != "false";
+        if (tiers is not null && migrates) yield return new(Placement.TierPreference, tiers, policy);
+
+        if (actions["shrink"] is JsonObject shrink)
+            yield return new("index.number_of_shards", $"{shrink["number_of_shards"] ?? 1}", policy);
+
+        foreach (var (path, value) in JsonTree.Leaves(Allocate(actions) ?? []))
+        {
+            if (value is JsonObject) continue;
+
+            var name = path == "number_of_replicas" ? $"index.{path}" : Placement.Allocation + path;
+            yield return new(name, $"{value}", policy);
+        }
+    }
+
+    private static JsonObject? Allocate(JsonObject? actions) => actions?["allocate"] as JsonObject;
+
+    private JsonObject? Actions(string phase) => policy.Body["policy"]?["phases"]?[phase]?["actions"] as JsonObject;
+}

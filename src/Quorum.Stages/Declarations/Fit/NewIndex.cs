@@ -1,0 +1,73 @@
+using System.Globalization;
+using System.Text.Json.Nodes;
+
+namespace Quorum.Declarations.Fit;
+
+/// <summary>One setting of an index, and the definition that gives it.</summary>
+/// <param name="Value">A list is joined by commas. An empty text takes an earlier value back.</param>
+internal sealed record GivenSetting(string Name, string Value, Definition From)
+{
+    public override string ToString() => $"{Name}={Value}";
+}
+
+/// <summary>The settings that an index gets from a template and its components. A later one wins.</summary>
+internal sealed class NewIndex
+{
+    private const string Index = "index.";
+
+    private readonly Dictionary<string, GivenSetting> _settings;
+
+    private NewIndex(IReadOnlyList<Definition> parts, IEnumerable<GivenSetting> settings)
+    {
+        Parts = parts;
+        _settings = settings.GroupBy(setting => setting.Name).ToDictionary(same => same.Key, same => same.Last());
+    }
+
+    /// <summary>The component templates in their order, and then the template itself.</summary>
+    public IReadOnlyList<Definition> Parts { get; }
+
+    public Definition Template => Parts[^1];
+
+    public IEnumerable<GivenSetting> Settings => _settings.Values.Where(setting => setting.Value.Length > 0);
+
+    public int Shards => Number("index.number_of_shards") ?? 1;
+
+    /// <summary>The fewest copies of a shard, the primary included, with which the index is green.</summary>
+    public int Copies
+    {
+        get
+        {
+            var fewest = this["index.auto_expand_replicas"]?.Value.Split('-')[0];
+            return 1 + (ToNumber(fewest) ?? Number("index.number_of_replicas") ?? 1);
+        }
+    }
+
+    public bool IsOfADataStream => Template.Body["data_stream"] is not null;
+
+    public GivenSetting? this[string name] =>
+        _settings.GetValueOrDefault(name) is { Value.Length: > 0 } setting ? setting : null;
+
+    /// <param name="template">An index template, a component template, or a policy whose index has no template.</param>
+    public static NewIndex Of(Definition template, IReadOnlyDictionary<Id, Definition> all)
+    {
+        var components = JsonTree.Texts(template.Body["composed_of"])
+            .Select(name => all.GetValueOrDefault(new(Kind.Component, name)))
+            .OfType<Definition>();
+
+        List<Definition> parts = [.. components, template];
+        return new(parts, parts.SelectMany(SettingsOf));
+    }
+
+    public static IEnumerable<GivenSetting> SettingsOf(Definition template) =>
+        from leaf in JsonTree.Leaves(template.Body["template"]?["settings"])
+        where leaf.Value is not JsonObject && leaf.Path.Length > 0
+        let name = leaf.Path.StartsWith(Index, StringComparison.Ordinal) ? leaf.Path : Index + leaf.Path
+        select new GivenSetting(name, string.Join(',', JsonTree.Texts(leaf.Value)), template);
+
+    public static int? ToNumber(string? text) =>
+        int.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : null;
+
+    public NewIndex With(IEnumerable<GivenSetting> later) => new(Parts, _settings.Values.Concat(later));
+
+    public int? Number(string name) => ToNumber(this[name]?.Value);
+}

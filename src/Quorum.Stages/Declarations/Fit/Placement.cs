@@ -1,0 +1,105 @@
+using Quorum.Foundation;
+using Quorum.Infra;
+using Quorum.Infra.Config;
+using Quorum.Rollout.Observing;
+
+namespace Quorum.Declarations.Fit;
+
+/// <summary>Works out whether the planned nodes have room for every copy of an index.</summary>
+/// <param name="clusterLimit">The cluster's own limit of shards on a node, if <c>cluster/</c> sets one.</param>
+internal sealed class Placement(PlannedCluster cluster, GivenSetting? clusterLimit)
+{
+    public const string Allocation = "index.routing.allocation.";
+    public const string TierPreference = Allocation + "include._tier_preference";
+    public const string ShardsPerNode = Allocation + "total_shards_per_node";
+
+    /// <summary>This filter is older than the tier preference, and both must hold.</summary>
+    private const string RequiredTier = Allocation + "require._tier";
+
+    /// <summary>Says what is missing. A misfit is a refusal when even a primary shard finds no node.</summary>
+    /// <returns>Null when the index can be green.</returns>
+    public Misfit? Against(NewIndex index)
+    {
+        var inTier = SlotsOfTier(index);
+        if (inTier.Count == 0) return NoTier(index);
+
+        var required = index[RequiredTier];
+        if (required is not null) inTier = [.. inTier.Intersect(cluster.InTier(required.Value))];
+        if (inTier.Count == 0)
+            return new(required!.From, $"no planned node of its tier matches {required}", "delete it", IsRefused: true);
+
+        var filters = index.Settings.Where(IsFilter).ToList();
+        var filter = AllocationFilter.Of(filters.Select(setting => $"{setting}"));
+        var slots = inTier.FindAll(slot => filter is null || cluster.Admits(filter, slot));
+        if (slots.Count == 0)
+        {
+            Remedy remedy = $"delete it, or give a node group that attribute: {Advice.Docs("node-groups")}";
+            return new(filters[^1].From, $"no planned node of its tier matches {filter}", remedy, IsRefused: true);
+        }
+
+        return OverLimit(index, slots.Count, primariesOnly: true)
+            ?? TooFewNodes(index, slots, filters.LastOrDefault())
+            ?? OverLimit(index, slots.Count, primariesOnly: false);
+    }
+
+    private static bool IsFilter(GivenSetting setting) =>
+        setting.Name.StartsWith(Allocation, StringComparison.Ordinal)
+        && AllocationFilter.Of([$"{setting}"]) is not null;
+
+    /// <summary>Elasticsearch uses only the first tier of the preference that has a node.</summary>
+    private List<SlotSpec> SlotsOfTier(NewIndex index)
+    {
+        var tiers = TiersOf(index).Select(tier => cluster.InTier(tier).ToList());
+        return tiers.FirstOrDefault(slots => slots.Count > 0) ?? [];
+    }
+
+    private static string[] TiersOf(NewIndex index)
+    {
+        var preference = index[TierPreference]?.Value;
+        if (preference is not null) return preference.Split(',', StringSplitOptions.TrimEntries);
+
+        return [index.IsOfADataStream ? NodeRole.Hot : NodeRole.Content];
+    }
+
+    private static Misfit NoTier(NewIndex index) => new(
+        index[TierPreference]?.From ?? index.Template,
+        $"no planned node is in the tier {string.Join(" or ", TiersOf(index))}",
+        $"choose a tier that a node group has, or add such a group: {Advice.Docs("node-groups")}",
+        IsRefused: true);
+
+    private Misfit? TooFewNodes(NewIndex index, List<SlotSpec> slots, GivenSetting? filter)
+    {
+        // Zone awareness spreads the copies over all zones that have data nodes, also those that a filter bars.
+        var perZone = (int)Math.Ceiling((double)index.Copies / cluster.Zones);
+        var room = slots.CountBy(slot => slot.Zone).Sum(zone => Math.Min(zone.Value, perZone));
+        if (room >= index.Copies) return null;
+
+        var cause = filter ?? index["index.auto_expand_replicas"] ?? index["index.number_of_replicas"];
+        var nodes = Words.Count(slots.Count, "node");
+        var zones = Words.Count(slots.DistinctBy(slot => slot.Zone).Count(), "zone");
+        return new(
+            cause?.From ?? index.Template,
+            $"only {room} of a shard's {index.Copies} copies fit on the {nodes} in {zones} that may hold them",
+            "lower the number of replicas, or let more nodes hold them");
+    }
+
+    private Misfit? OverLimit(NewIndex index, int nodes, bool primariesOnly)
+    {
+        var needed = (long)index.Shards * (primariesOnly ? 1 : index.Copies);
+        foreach (var limit in new[] { index[ShardsPerNode], clusterLimit }.OfType<GivenSetting>())
+        {
+            var most = NewIndex.ToNumber(limit.Value);
+            if (most is null or < 1 || (long)most * nodes >= needed) continue;
+
+            var what = primariesOnly ? "primary shards" : "shard copies";
+            var enough = (long)index.Shards * index.Copies;
+            return new(
+                limit == clusterLimit ? index.Template : limit.From,
+                $"{limit} leaves room for {(long)most * nodes} of its {needed} {what} on {Words.Count(nodes, "node")}",
+                $"raise it to {Math.Ceiling((double)enough / nodes)} or more, or use fewer shards",
+                IsRefused: primariesOnly);
+        }
+
+        return null;
+    }
+}

@@ -1,0 +1,33 @@
+using Quorum.Images.Config;
+using Quorum.Infra;
+using Quorum.Infra.Config;
+using Quorum.Rollout;
+using Quorum.Rollout.Observing;
+
+namespace Quorum.Declarations.Fit;
+
+/// <summary>The nodes and the image that a cluster will have after the next deployment.</summary>
+/// <param name="image">It is read only when a definition names an attribute or a file.</param>
+internal sealed class PlannedCluster(IReadOnlyList<SlotSpec> slots, ElasticsearchVersion version, Lazy<NodeImage> image)
+{
+    public ElasticsearchVersion Version => version;
+
+    public NodeImage Image => image.Value;
+
+    public IReadOnlyList<SlotSpec> DataSlots { get; } = [.. slots.Where(slot => slot.HoldsData)];
+
+    public int Zones => DataSlots.DistinctBy(slot => slot.Zone).Count();
+
+    public IEnumerable<SlotSpec> InTier(string tier) =>
+        NodeRole.Tiers.Contains(tier) ? DataSlots.Where(slot => NodeRole.IsInTier(slot.Roles, tier)) : [];
+
+    /// <summary>An attribute whose value only the running node knows passes every filter.</summary>
+    public bool Admits(AllocationFilter filter, SlotSpec slot)
+    {
+        var planned = new RollSlot(slot.Name, slot.Zone, default, Target: null, Digest: "", version)
+        {
+            Attributes = new(() => Image.Attributes.With(slot.Attributes)),
+        };
+        return filter.Admits(planned, node: null);
+    }
+}

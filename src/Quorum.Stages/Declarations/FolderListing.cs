@@ -1,0 +1,146 @@
+using System.IO.Enumeration;
+using Quorum.Foundation;
+using Quorum.Input.Text;
+using Quorum.Settings;
+
+namespace Quorum.Declarations;
+
+/// <param name="Path">The path below <c>cluster/</c>, with slashes.</param>
+/// <param name="Name">The file's name without its extension and profile.</param>
+/// <param name="Profile">The profile that the file is for, or null if it is for all profiles.</param>
+internal sealed record ListedFile(string Path, Kind Kind, string Name, string? Profile);
+
+/// <summary>
+/// Decides which files of <c>cluster/</c> are read. It refuses every other file by name, because a skipped file would
+/// count as deleted. Only notes, leftovers of tools and the files of other profiles are skipped.
+/// </summary>
+internal sealed class FolderListing(string folder, ProfileNames profiles, Findings findings)
+{
+    // The depth is limited because links can form a cycle.
+    private const int MaxDepth = 4;
+
+    private static readonly string[] Extensions = [".json", ".jsonc", ".yml", ".yaml"];
+
+    private static readonly string[] Notes =
+    [
+        "*.md", "*.markdown", "*.rst", "*.adoc",
+        "README*", "LICENSE*", "NOTICE*", "NOTES*", "TODO*", "CHANGELOG*", "CODEOWNERS",
+    ];
+
+    private static readonly string[] Leftovers =
+    [
+        "*~", "#*#", ".#*", ".*.sw?", "*.kate-swp",
+        "._*", ".DS_Store", "__MACOSX", "Thumbs.db", "desktop.ini", "*:Zone.Identifier", ".directory",
+        ".git", ".gitkeep", ".keep", ".gitignore", ".gitattributes", ".editorconfig", ".idea", ".vs", ".vscode",
+        ".prettierrc*", ".prettierignore", ".yamllint*", ".markdownlint*",
+    ];
+
+    // People also rename files to these extensions, so such a file counts as a copy only if the original exists.
+    private static readonly string[] Copies = [".bak", ".orig", ".rej", ".old", ".save", ".tmp"];
+
+    public IReadOnlyList<ListedFile> Files()
+    {
+        var paths = Below("", depth: 1).Order(StringComparer.Ordinal);
+        var all = paths.Select(Listed).OfType<ListedFile>().ToList();
+        foreach (var file in all) WarnOfMisspeltProfile(file, all);
+
+        var forThisRun = all.Where(file => profiles.Rank(file.Profile) >= 0);
+        return [.. forThisRun.GroupBy(file => (file.Kind, file.Name)).SelectMany(WithHighestRank)];
+    }
+
+    public static void RefuseUnreadable(string path, Exception error, Findings findings) => findings.Refuse(
+        path, null, $"cannot be read ({error.Message})", "check its permissions, or where the link leads");
+
+    private IEnumerable<ListedFile> WithHighestRank(IEnumerable<ListedFile> variants)
+    {
+        var highest = variants.Max(file => profiles.Rank(file.Profile));
+        return variants.Where(file => profiles.Rank(file.Profile) == highest);
+    }
+
+    private static bool IsOneOf(string[] patterns, string path) =>
+        patterns.Any(pattern => FileSystemName.MatchesSimpleExpression(pattern, Path.GetFileName(path)));
+
+    private static bool EndsIn(string[] extensions, string path) =>
+        extensions.Contains(Path.GetExtension(path), StringComparer.OrdinalIgnoreCase);
+
+    private List<string> Below(string path, int depth)
+    {
+        try
+        {
+            var files = new List<string>();
+            foreach (var entry in Directory.GetFileSystemEntries(Path.Combine(folder, path)))
+            {
+                var inner = path + Path.GetFileName(entry);
+                if (IsOneOf(Leftovers, inner)) continue;
+
+                if (Directory.Exists(entry) && depth < MaxDepth) files.AddRange(Below($"{inner}/", depth + 1));
+                else files.Add(inner);
+            }
+
+            return files;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            RefuseUnreadable(path, error, findings);
+            return [];
+        }
+    }
+
+    /// <returns>Null if the file is skipped or refused.</returns>
+    private ListedFile? Listed(string path)
+    {
+        var stem = Path.ChangeExtension(path, null);
+        var isSource = EndsIn(Extensions, path);
+        var isNote = !isSource && IsOneOf(Notes, path) && !EndsIn(Extensions, stem);
+        if (isNote) return null;
+
+        var isCopy = EndsIn(Copies, path) && File.Exists(Path.Combine(folder, stem));
+        if (isCopy) return null;
+
+        var profile = profiles.In(stem);
+        var withoutProfile = profile is null ? stem : stem[..^(profile.Length + 1)];
+        var parts = withoutProfile.Split('/');
+        var kind = Array.Find(Kind.InOrder, each => each.Folder == parts[0] && parts.Length == DepthOf(each));
+        if (kind is not null && (isSource || kind.IsPlain(path))) return new(path, kind, parts[^1], profile);
+
+        findings.Refuse(path, null, "nothing reads this file", $"{RemedyForUnread(path, parts)}");
+        return null;
+    }
+
+    private static int DepthOf(Kind kind) => kind.IsOneFile ? 1 : 2;
+
+    private Remedy RemedyForUnread(string path, string[] parts)
+    {
+        var plain = Array.Find(Kind.InOrder, kind => kind.IsPlain(path));
+        if (plain is null && !EndsIn(Extensions, path))
+            return "end its name with .json, .jsonc, .yml or .yaml (.md for a note), or move it out of the folder";
+
+        var profileFolder = parts.SkipLast(1).FirstOrDefault(profiles.Known.Contains);
+        if (profileFolder is not null)
+        {
+            var stem = string.Join('/', parts.Where(part => part != profileFolder));
+            return $"a profile has no folder; name its file {stem}.{profileFolder}{Path.GetExtension(path)}";
+        }
+
+        if (plain is not null)
+            return $"put a {plain.Noun} into {plain.Folder}/, end a note's name with .md, or move it out of the folder";
+
+        var folders = Kind.InOrder.Where(kind => !kind.IsOneFile).Select(kind => $"{kind.Folder}/");
+        return $"use settings.json, users.yml, {Words.List(folders)}";
+    }
+
+    private void WarnOfMisspeltProfile(ListedFile file, List<ListedFile> all)
+    {
+        if (file.Profile is not null || Path.GetExtension(file.Name) is not ['.', .. var suffix]) return;
+
+        // A typo is told only beside the plain file, because many a last word is close to a profile's name.
+        var baseName = Path.GetFileNameWithoutExtension(file.Name);
+        var hasPlainFile = all.Exists(other => other.Kind == file.Kind && other.Name == baseName);
+        var meant = profiles.LongOrShortFor(suffix) ?? (hasPlainFile ? TypedText.Nearest(suffix, profiles.Known) : null);
+        if (meant is null && !ProfileNames.IsUsual(suffix)) return;
+
+        var problem = $"there is no profile {suffix}, so this is applied to all, under the name {file.Name}";
+        Remedy remedy = meant is null ? $"the profiles are {Words.List(profiles.Known)}" : $"did you mean {meant}?";
+        findings.Warn(file.Path, null, problem, remedy);
+    }
+}

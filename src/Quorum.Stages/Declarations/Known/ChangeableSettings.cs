@@ -1,0 +1,48 @@
+using System.IO.Enumeration;
+using Quorum.Input.Settings;
+
+namespace Quorum.Declarations.Known;
+
+/// <summary>
+/// The cluster settings that a version lets people change while it runs, and the values that they take.
+/// </summary>
+internal sealed class ChangeableSettings
+{
+    private static readonly ChangeableSettings[] Lists =
+        [.. NameList.All("changeable").Select(list => new ChangeableSettings(list))];
+
+    private readonly SettingForm[] _forms;
+
+    private ChangeableSettings(NameList list)
+    {
+        List = list;
+        _forms = [.. list.Lines.Select(line => new SettingForm(line.Split(' ')))];
+    }
+
+    public NameList List { get; }
+
+    public static Version Newest => Lists.Max(each => each.List.Version)!;
+
+    /// <summary>Returns the list of this version, or else the list of the closest version.</summary>
+    public static ChangeableSettings For(Version version) => Lists.MinBy(each => each.List.DistanceTo(version))!;
+
+    public static bool InAnyVersion(string name) => Array.Exists(Lists, list => list.Find(name) is not null);
+
+    /// <summary>Whether the list was made from jars with security, and so has all of its settings.</summary>
+    public bool CoversSecurity => Array.Exists(_forms, form => IsOfSecurity(form.Name));
+
+    public static bool IsOfSecurity(string name) => name.StartsWith("xpack.security.", StringComparison.Ordinal);
+
+    /// <returns>Null if the list lacks the setting.</returns>
+    public SettingForm? Find(string name)
+    {
+        // This is the default level of a node, and not the logger "level".
+        if (name == "logger.level") return null;
+
+        return Array.Find(_forms, form => form.Name == name)
+            ?? Array.Find(_forms, form => FileSystemName.MatchesSimpleExpression(form.Name, name, ignoreCase: false));
+    }
+
+    /// <returns>The listed name that differs from this one by a single letter, or null if there is none.</returns>
+    public string? Meant(string name) => Array.Find(_forms, form => Spelling.Distance(form.Name, name) == 1)?.Name;
+}

@@ -1,0 +1,79 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+
+namespace Quorum.Declarations.Known;
+
+/// <summary>Reads values with units as Elasticsearch does. Each method returns null for what it would refuse.</summary>
+internal static partial class EsValue
+{
+    private const string SizePrefixes = "kmgtp";
+
+    /// <summary>Reads a time span. A negative one means that there is none.</summary>
+    public static double? Milliseconds(string text)
+    {
+        var plain = text.Trim();
+        if (Unitless().IsMatch(plain)) return Number(plain);
+
+        // An upper-case M could mean months, so Elasticsearch refuses it.
+        var span = Span().Match(plain.ToLowerInvariant());
+        if (!span.Success || (span.Groups[2].Value == "m" && !text.EndsWith('m'))) return null;
+
+        return Number(span.Groups[1].Value) * span.Groups[2].Value switch
+        {
+            "d" => 86_400_000,
+            "h" => 3_600_000,
+            "m" => 60_000,
+            "s" => 1_000,
+            "ms" => 1,
+            "micros" => 1e-3,
+            _ => 1e-6,
+        };
+    }
+
+    /// <summary>Reads a size. A negative one means that there is none.</summary>
+    public static double? Bytes(string text)
+    {
+        var plain = text.Trim().ToLowerInvariant();
+        if (plain is "0" or "-1" or "-1b") return Number(plain.TrimEnd('b'));
+
+        var size = Size().Match(plain);
+        if (!size.Success) return null;
+
+        var prefix = size.Groups["prefix"];
+        var power = prefix.Success ? SizePrefixes.IndexOf(prefix.Value, StringComparison.Ordinal) + 1 : 0;
+        var bytes = Number(size.Groups["number"].Value) * Math.Pow(1024, power);
+        return bytes <= long.MaxValue ? bytes : null;
+    }
+
+    /// <summary>Reads a part of a whole, from <c>0%</c> to <c>100%</c>.</summary>
+    public static double? Percent(string text)
+    {
+        var percent = text.EndsWith('%') ? Number(text[..^1]) : null;
+        return percent is >= 0 and <= 100 ? percent : null;
+    }
+
+    /// <summary>Reads a percentage or a ratio such as <c>0.85</c>, as percent. A plain 0 is a size.</summary>
+    public static double? Share(string text)
+    {
+        var ratio = text == "0" ? null : Number(text);
+        return ratio is >= 0 and <= 1 ? ratio * 100 : Percent(text);
+    }
+
+    public static double? Number(string text)
+    {
+        var isNumber = double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var number);
+        return isNumber && double.IsFinite(number) ? number : null;
+    }
+
+    public static double? Whole(string text) =>
+        long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var whole) ? whole : null;
+
+    [GeneratedRegex(@"\A(0+|-0*1)\z")]
+    private static partial Regex Unitless();
+
+    [GeneratedRegex(@"\A(\+?[0-9]{1,18}|-1) *(d|h|m|s|ms|micros|nanos)\z")]
+    private static partial Regex Span();
+
+    [GeneratedRegex(@"\A\+?((?<number>[0-9]+) *b|(?<number>[0-9.]+(e[0-9]+)?) *(?<prefix>[kmgtp])b?)\z")]
+    private static partial Regex Size();
+}

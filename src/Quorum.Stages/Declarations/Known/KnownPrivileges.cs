@@ -1,0 +1,36 @@
+namespace Quorum.Declarations.Known;
+
+/// <summary>The named privileges of a version of Elasticsearch.</summary>
+internal sealed class KnownPrivileges
+{
+    private static readonly KnownPrivileges[] Lists =
+        [.. NameList.All("privileges").Select(list => new KnownPrivileges(list))];
+
+    private KnownPrivileges(NameList list)
+    {
+        List = list;
+        OfCluster = Named("cluster ");
+        OfIndices = Named("index ");
+    }
+
+    public NameList List { get; }
+
+    public Vocabulary OfCluster { get; }
+
+    public Vocabulary OfIndices { get; }
+
+    /// <summary>Returns the oldest list that is not older than the version, or else the newest list.</summary>
+    public static KnownPrivileges For(Version version)
+    {
+        var inOrder = Lists.OrderBy(each => each.List.Version).ToList();
+        var minor = new Version(version.Major, version.Minor);
+        return inOrder.Find(each => each.List.Version >= minor) ?? inOrder[^1];
+    }
+
+    private Vocabulary Named(string scope) => new(
+    [
+        .. from line in List.Lines
+           where line.StartsWith(scope, StringComparison.Ordinal)
+           select line[scope.Length..],
+    ]);
+}

@@ -1,0 +1,55 @@
+namespace Quorum.Declarations.Known;
+
+/// <summary>Finds the tags that keep a search template from compiling. A node stores such a template, and fails each search.</summary>
+internal static class MustacheSyntax
+{
+    private const string Open = "{{", Close = "}}";
+
+    /// <param name="Tag">The text of the tag, or its beginning.</param>
+    /// <param name="At">Where the tag begins in the template.</param>
+    internal sealed record Fault(string Tag, int At, string Problem, string Remedy);
+
+    /// <returns>The first fault, or null. What follows a change of the delimiters is not checked.</returns>
+    public static Fault? Check(string template)
+    {
+        var sections = new Stack<(string Name, string Tag, int At)>();
+        var end = 0;
+        while (template.IndexOf(Open, end, StringComparison.Ordinal) is var at and >= 0)
+        {
+            var inside = at + Open.Length;
+            var close = template.IndexOf(Close, inside, StringComparison.Ordinal);
+            if (close < 0) return new(Open, at, "a tag is never closed", $"end it with {Close}");
+
+            end = close + Close.Length;
+            var tag = template[at..end];
+            if (close == inside) return new(tag, at, "a tag is empty", "write a name into it");
+
+            // No name has a brace, so such a tag has run on into the JSON behind it.
+            var name = template[(inside + 1)..close].Trim();
+            if (template[inside] is not ('!' or '=') && name.AsSpan().ContainsAny('{', '}'))
+            {
+                var start = string.Concat(tag.TakeWhile((sign, place) => place <= Open.Length || !"{}\n".Contains(sign)));
+                return new(start, at, $"the tag {start.TrimEnd()} is never closed", $"end it with {Close}");
+            }
+
+            switch (template[inside])
+            {
+                case '=':
+                    return null;
+                case '{' when !template.AsSpan(end).StartsWith('}'):
+                    return new(tag, at, $"{tag} begins with three braces, and ends with two", "put a space behind JSON's own brace");
+                case '#' or '^' or '?' or '<' or '$':
+                    sections.Push((name, tag, at));
+                    break;
+                case '/':
+                    if (!sections.TryPop(out var open)) return new(tag, at, $"{tag} closes no section", "delete it");
+                    if (open.Name != name) return new(tag, at, $"{tag} does not close {open.Tag}", $"write {EndOf(open.Name)} first");
+                    break;
+            }
+        }
+
+        return sections.TryPop(out var left) ? new(left.Tag, left.At, $"{left.Tag} is never closed", $"add {EndOf(left.Name)}") : null;
+    }
+
+    private static string EndOf(string section) => $"{Open}/{section}{Close}";
+}

@@ -1,0 +1,28 @@
+using System.Text.Json.Nodes;
+
+namespace Quorum.Declarations.Known;
+
+/// <summary>The rules of a synonym set, such as <c>tv, television</c> and <c>i-pod => ipod</c>.</summary>
+internal static class SynonymRules
+{
+    private const int MostShown = 20;
+
+    /// <summary>Whether a node stores the rule. It passes over an empty term, but not over a blank one.</summary>
+    public static bool IsValid(string rule)
+    {
+        var sides = rule.Split("=>", StringSplitOptions.RemoveEmptyEntries);
+        var terms = sides.SelectMany(side => side.Split(',', StringSplitOptions.RemoveEmptyEntries));
+        return sides.Length is 1 or 2 && !terms.Any(string.IsNullOrWhiteSpace);
+    }
+
+    /// <summary>Compares the rules' texts, because Elasticsearch makes up missing ids, and sorts by them.</summary>
+    public static IEnumerable<string> Differences(JsonNode stored, JsonNode wanted)
+    {
+        var removed = Of(stored).Except(Of(wanted)).Select(rule => $"- {rule}");
+        var added = Of(wanted).Except(Of(stored)).Select(rule => $"+ {rule}");
+        var lines = removed.Concat(added).Select(line => line.ReplaceLineEndings(" ")).ToList();
+        return lines.Count <= MostShown ? lines : [.. lines.Take(MostShown), $"and {lines.Count - MostShown} more"];
+    }
+
+    private static IEnumerable<string> Of(JsonNode set) => set["synonyms_set"]!.AsArray().Select(rule => $"{rule!["synonyms"]}");
+}

@@ -1,0 +1,90 @@
+using System.IO.Enumeration;
+using Quorum.Input.Settings;
+
+namespace Quorum.Declarations.Known;
+
+/// <summary>
+/// The names that Elasticsearch accepts in some place. Plugins and later versions add others, so only a near miss is
+/// certain to be wrong. The embedded AWS compiles this folder too, for its simulated nodes.
+/// </summary>
+internal sealed class Vocabulary(params string[] lists)
+{
+    private const int MaxTypingMistakes = 2;
+
+    /// <summary>The index settings, without those of most of x-pack and the bundled modules.</summary>
+    public static readonly Vocabulary CoreIndexSettings = new(Load("index"));
+
+    public static readonly Vocabulary IndexSettings = new(
+        Load("index"),
+        "index.lifecycle.name index.lifecycle.rollover_alias index.lifecycle.indexing_complete index.lifecycle.skip",
+        "index.frozen index.lifecycle.step.wait_time_threshold index.look_ahead_time index.look_back_time",
+        "index.logsdb.* index.xpack.* index.percolator.map_unmapped_fields_as_text index.store.snapshot.*",
+        "index.mapping.semantic_text.* index.verified_read_only");
+
+    /// <summary>
+    /// The cluster and index settings that can change at run time, without those of x-pack and the modules.
+    /// </summary>
+    public static readonly Vocabulary DynamicSettings = new(Load("dynamic"));
+
+    /// <summary>The field types, including those of Elastic's own plugins.</summary>
+    public static readonly Vocabulary FieldTypes = new(
+        "aggregate_metric_double alias annotated_text binary boolean byte completion constant_keyword counted_keyword",
+        "date date_nanos date_range dense_vector double double_range flattened float float_range geo_point geo_shape",
+        "half_float histogram icu_collation_keyword integer integer_range ip ip_range join keyword long long_range",
+        "match_only_text murmur3 nested object passthrough percolator point rank_feature rank_features rank_vectors",
+        "scaled_float search_as_you_type semantic_text shape short sparse_vector text token_count unsigned_long",
+        "version wildcard");
+
+    private readonly string[] _names = [.. lists.SelectMany(list => list.Split(' '))];
+
+    public bool Has(string name) => Array.Exists(_names, known => Matches(known, name));
+
+    /// <returns>The name of which an unknown one is a misspelling; null when there is none.</returns>
+    public string? Meant(string name)
+    {
+        if (Has(name)) return null;
+
+        var maxDistance = Math.Min(MaxTypingMistakes, name.Length / 2);
+        var nearMisses =
+            from pattern in _names
+            let known = Expand(pattern, name)
+            where Math.Abs(known.Length - name.Length) <= MaxTypingMistakes
+            let distance = Spelling.Distance(known, name)
+            where distance <= maxDistance
+            orderby distance
+            select known;
+        return nearMisses.FirstOrDefault();
+    }
+
+    /// <summary>Whether an index could match both patterns.</summary>
+    public static bool Overlap(string a, string b)
+    {
+        if (!a.Contains('*') || !b.Contains('*')) return Matches(a, b) || Matches(b, a);
+
+        // Any text fits between the first and the last star, so only the beginnings and the ends must agree.
+        var partsOfA = a.Split('*');
+        var partsOfB = b.Split('*');
+        var beginnings = partsOfA[0].Zip(partsOfB[0]);
+        var ends = partsOfA[^1].Reverse().Zip(partsOfB[^1].Reverse());
+        return beginnings.Concat(ends).All(pair => pair.First == pair.Second);
+    }
+
+    /// <summary>Replaces the star at the end of a pattern with the rest of the name.</summary>
+    private static string Expand(string pattern, string name)
+    {
+        var rest = name.Split('.', pattern.Count('.') + 1)[^1];
+        return pattern.Replace("*", rest, StringComparison.Ordinal);
+    }
+
+    private static bool Matches(string pattern, string name) =>
+        FileSystemName.MatchesSimpleExpression(pattern, name, ignoreCase: false);
+
+    private static string Load(string list)
+    {
+        var resource = typeof(Vocabulary).Assembly.GetManifestResourceStream($"Quorum.Settings.{list}")!;
+        using var reader = new StreamReader(resource);
+
+        var lines = reader.ReadToEnd().Split('\n', StringSplitOptions.TrimEntries);
+        return string.Join(' ', lines.Where(line => line.Length > 0 && !line.StartsWith('#')));
+    }
+}

@@ -1,0 +1,210 @@
+using System.Text.Json.Nodes;
+using Quorum.Declarations.Checks;
+using Quorum.Declarations.Known;
+using Quorum.Foundation;
+using Quorum.Secrets;
+
+namespace Quorum.Declarations;
+
+/// <summary>
+/// Finds what Elasticsearch would refuse in well-formed files, and what it would accept although it harms the team. It
+/// sends no request.
+/// </summary>
+internal sealed class Objections
+{
+    private readonly ClusterContent _content;
+
+    public Objections(ClusterContent content, IReadOnlyList<Definition> declared)
+    {
+        _content = content;
+
+        // This tracks what the cluster has when each file is applied. Removals come last, so nothing leaves it.
+        var present = new Dictionary<Id, Definition>(content.Stored);
+        foreach (var definition in declared.Where(each => !content.Unsupported.Contains(each.Id.Kind)))
+        {
+            if (!content.Has(definition)) Check(definition, present);
+            present[definition.Id] = definition;
+            if (definition.Id.Kind == Kind.Template) CheckReplicas(definition, present);
+        }
+
+        CheckWatermarks(declared, present);
+    }
+
+    public List<string> Refusals { get; } = [];
+
+    public List<string> Warnings { get; } = [];
+
+    /// <summary>Takes the problems that depend on the cluster. They are only warnings if it was not asked.</summary>
+    private List<string> ClusterProblems => _content.IsKnown ? Refusals : Warnings;
+
+    private void Check(Definition definition, Dictionary<Id, Definition> present)
+    {
+        var kind = definition.Id.Kind;
+        CheckSize(definition);
+        if (kind == Kind.Setting) return;
+
+        foreach (var (name, _) in Settings(definition))
+            CheckName(definition, name, "index setting", Vocabulary.IndexSettings);
+
+        if (kind == Kind.Role) CheckRole(definition);
+        if (kind == Kind.Slm) CheckSnapshotPolicy(definition, present);
+        if (kind == Kind.User) CheckUserNames(definition);
+        if (_content.IsBasic) CheckLicence(definition);
+        if (kind == Kind.Template) CheckClashes(definition, present);
+    }
+
+    private void CheckSize(Definition definition)
+    {
+        var problem = _content.TooLarge(definition);
+        if (problem is not null)
+            Add(ClusterProblems, definition, problem, "split it, or use a tunnel or direct access");
+    }
+
+    private void CheckSnapshotPolicy(Definition policy, Dictionary<Id, Definition> present)
+    {
+        var schedule = new Cron($"{policy.Body["schedule"]}");
+        var problem = schedule.Problem ?? TooFrequent(schedule, present);
+        if (problem is not null) Add(Refusals, policy, $"the schedule {problem}", "write one such as 0 30 1 * * ?");
+
+        var repository = $"{policy.Body["repository"]}";
+        if (_content.Repositories.Contains(repository)) return;
+
+        var known = string.Join(" or ", _content.Repositories);
+        Add(ClusterProblems, policy, $"there is no repository {repository}", $"use {known}");
+    }
+
+    private string? TooFrequent(Cron schedule, Dictionary<Id, Definition> present)
+    {
+        const string setting = "slm.minimum_interval";
+        var given = present.GetValueOrDefault(new(Kind.Setting, setting))?.Body.ToString();
+        var least = given ?? _content.NodeSettings.GetValueOrDefault(setting) ?? "15m";
+        var isTooFrequent = schedule.Gap?.TotalMilliseconds < EsValue.Milliseconds(least);
+        return isTooFrequent ? $"takes snapshots less than {least} apart, which {setting} forbids" : null;
+    }
+
+    private void CheckUserNames(Definition user)
+    {
+        var taken = ClusterAccounts.Twins(user.Id.Name)
+            .Where(name => _content.Stored.ContainsKey(new(Kind.OtherUser, name)));
+        foreach (var name in taken)
+        {
+            var problem = $"{user.Id} needs the user {name}, which somebody made by hand";
+            Add(Refusals, user, problem, "choose another name, or delete that user");
+        }
+    }
+
+    private void CheckWatermarks(IReadOnlyList<Definition> declared, Dictionary<Id, Definition> present)
+    {
+        var changed = declared.FirstOrDefault(each => IsWatermark(each) && !_content.Has(each));
+        if (changed is null) return;
+
+        // A setting that Quorum made, and that has left the file, gets its default back.
+        var staying = present.Values.Where(IsWatermark).Where(each =>
+            declared.Contains(each) || _content.Receipts.GetValueOrDefault(each.Id) is not { Made: true });
+        var problem = new WatermarkOrder(staying.ToDictionary(each => each.Id.Name, each => $"{each.Body}")).Problem;
+        if (problem is not null) Add(ClusterProblems, changed, problem.What, problem.Remedy);
+
+        static bool IsWatermark(Definition each) =>
+            each.Id.Kind == Kind.Setting && each.Id.Name.StartsWith(WatermarkOrder.Prefix, StringComparison.Ordinal);
+    }
+
+    private void CheckLicence(Definition definition)
+    {
+        var feature = PaidFeature(definition);
+        if (feature is null) return;
+
+        Add(ClusterProblems, definition, $"the Basic licence lacks {feature}", "delete it, or install a licence first");
+    }
+
+    private void CheckClashes(Definition template, Dictionary<Id, Definition> present)
+    {
+        foreach (var other in present.Values.Where(other => Clashes(template, other)))
+        {
+            var problem = $"{other.Id} matches the same indices with the same priority {template.Priority}";
+            Add(Refusals, template, problem, "choose another");
+        }
+    }
+
+    private static bool Clashes(Definition template, Definition other)
+    {
+        if (other.Id.Kind != Kind.Template || other.Id == template.Id) return false;
+        if (other.Priority != template.Priority) return false;
+
+        // An earlier release stored a file such as logs.staging.json as the template logs.staging. A clash with that
+        // old copy is not refused here, because ChangeSet skips the file and asks a person to delete the copy.
+        if (other.Id.Name == $"{template.Id.Name}.{template.Profile}") return false;
+
+        return Patterns(other).Any(theirs => Patterns(template).Any(ours => Vocabulary.Overlap(ours, theirs)));
+    }
+
+    private void CheckRole(Definition role)
+    {
+        foreach (var (problem, isCertain) in PrivilegeCheck.Problems(role))
+            Add(isCertain ? Refusals : Warnings, role, problem.What, problem.Remedy);
+    }
+
+    private static JsonArray IndexRights(Definition role) => role.Body["indices"] as JsonArray ?? [];
+
+    private void CheckName(Definition definition, string name, string what, Vocabulary known)
+    {
+        var meant = known.Meant(name);
+        if (meant is not null)
+            Add(Refusals, definition, $"{name} is no {what}", $"did you mean {meant}?");
+        else if (!known.Has(name))
+            Add(Warnings, definition, $"{name} is no {what} that Quorum knows", "check its spelling");
+    }
+
+    private void CheckReplicas(Definition template, Dictionary<Id, Definition> present)
+    {
+        var components = JsonTree.Texts(template.Body["composed_of"])
+            .Select(name => present.GetValueOrDefault(new(Kind.Component, name)))
+            .OfType<Definition>();
+        var settings = components.Append(template).SelectMany(Settings).ToLookup(each => each.Name, each => each.Value);
+
+        var autoExpand = settings["index.auto_expand_replicas"].LastOrDefault();
+        var fixedCount = settings["index.number_of_replicas"].LastOrDefault();
+        var maxReplicas = autoExpand?.Split('-') is [_, var upper] ? upper : fixedCount;
+        if (maxReplicas != "0") return;
+
+        const string problem = "its indices get no replica, so they fail the smoke test and halt every roll";
+        Add(Warnings, template, problem, "give them one");
+    }
+
+    private static string? PaidFeature(Definition definition)
+    {
+        if (definition.Id.Kind == Kind.Role)
+            return IndexRights(definition).Any(LimitsFieldsOrDocuments) ? "field and document level security" : null;
+
+        if (definition.Id.Kind == Kind.Pipeline)
+        {
+            var processors = definition.Body["processors"] as JsonArray ?? [];
+            return processors.OfType<JsonObject>().Any(MustRedact) ? "the redact processor" : null;
+        }
+
+        var policy = JsonTree.Leaves(definition.Body["policy"]);
+        return policy.Any(leaf => leaf.Path.Contains(".actions.searchable_snapshot")) ? "searchable snapshots" : null;
+    }
+
+    /// <summary>Kibana writes a grant of all fields into the roles that it makes, and that needs no licence.</summary>
+    private static bool LimitsFieldsOrDocuments(JsonNode? rights)
+    {
+        if ($"{rights?["query"]}".Length > 0) return true;
+        if (rights?["field_security"] is not { } fields) return false;
+
+        return !JsonTree.Texts(fields["grant"]).SequenceEqual(["*"]) || JsonTree.Texts(fields["except"]).Any();
+    }
+
+    private static bool MustRedact(JsonObject processor) =>
+        processor["redact"] is JsonObject redact && $"{redact["skip_if_unlicensed"]}" != "true";
+
+    private static IEnumerable<string> Patterns(Definition template) => JsonTree.Texts(template.Body["index_patterns"]);
+
+    private static IEnumerable<(string Name, string Value)> Settings(Definition definition) =>
+        from leaf in JsonTree.Leaves(definition.Body["template"]?["settings"])
+        where leaf.Value is not (null or JsonObject)
+        let name = leaf.Path.StartsWith("index.", StringComparison.Ordinal) ? leaf.Path : $"index.{leaf.Path}"
+        select (name, $"{leaf.Value}");
+
+    private static void Add(List<string> list, Definition definition, string problem, Remedy remedy) =>
+        list.Add($"{definition.Place}: {problem} → {remedy}".ReplaceLineEndings(" "));
+}

@@ -1,0 +1,72 @@
+using System.Text.Json.Nodes;
+
+namespace Quorum.Declarations;
+
+/// <summary>
+/// Finds the body of a PUT in a file. People also paste the answer of a GET, or one entry of that answer.
+/// </summary>
+internal static class PastedBody
+{
+    private static readonly string[] OnlyInLegacyTemplates = ["order", "settings", "mappings", "aliases"];
+
+    /// <returns>Null when the file is refused.</returns>
+    public static JsonObject? Read(Kind kind, JsonObject root, SourceFile file)
+    {
+        var entries = Entries(kind, root);
+        if (entries is not [JsonObject entry])
+        {
+            file.Refuse(root, $"this is the answer of a GET with {entries.Count} definitions", "keep one in each file");
+            return null;
+        }
+
+        // A lifecycle policy keeps its wrapper in a PUT.
+        var wrapper = kind == Kind.Ilm ? null : kind.Wrapper;
+        var body = wrapper is not null && entry[wrapper] is JsonObject inner ? inner : entry;
+
+        if (kind == Kind.Ilm && body.ContainsKey("modified_date"))
+        {
+            body.Remove("version");
+            body.Remove("in_use_by");
+        }
+
+        if (kind == Kind.Script && body.Remove("found")) body.Remove("_id");
+
+        foreach (var added in Kind.SetByElasticsearch) body.Remove(added);
+        return RefuseLegacy(kind, body, file) ? null : body;
+    }
+
+    /// <returns>Whether it is a body for <c>PUT _template</c>.</returns>
+    public static bool RefuseLegacy(Kind kind, JsonObject body, SourceFile file)
+    {
+        if (kind != Kind.Template || body.ContainsKey("template")) return false;
+        if (!OnlyInLegacyTemplates.Any(body.ContainsKey)) return false;
+
+        file.Refuse(
+            body,
+            "this is a legacy template, for PUT _template",
+            "rename order to priority, and move settings, mappings and aliases below \"template\"; "
+            + "an index then gets only one template");
+        return true;
+    }
+
+    private static List<JsonNode?> Entries(Kind kind, JsonObject root)
+    {
+        if (root.Count == 1 && root[$"{kind.Wrapper}s"] is JsonArray list && list.All(item => item is JsonObject))
+            return [.. list];
+
+        var isKeyedByName = root.Count > 0 && root.All(pair => IsEntry(kind, pair.Key, pair.Value));
+        return isKeyedByName ? [.. root.Select(pair => pair.Value)] : [root];
+    }
+
+    /// <summary>Whether this is a definition under its name, and not a field of a body.</summary>
+    private static bool IsEntry(Kind kind, string name, JsonNode? value)
+    {
+        if (value is not JsonObject map) return false;
+
+        if (kind == Kind.Role)
+            return name is not ("metadata" or "global") && (map["cluster"] ?? map["indices"]) is JsonArray;
+        if (kind == Kind.Pipeline) return map["processors"] is JsonArray;
+        if (kind == Kind.Template) return map["index_patterns"] is JsonArray;
+        return map["policy"] is JsonObject;
+    }
+}

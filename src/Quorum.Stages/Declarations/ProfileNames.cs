@@ -1,0 +1,49 @@
+using Quorum.Settings;
+
+namespace Quorum.Declarations;
+
+/// <summary>Tells which profile a file such as <c>month.staging.json</c> is for.</summary>
+/// <param name="Known">All profiles of the repository.</param>
+/// <param name="Given">The profiles of this run. A later one wins, as with the parameters files.</param>
+internal sealed record ProfileNames(IReadOnlyList<string> Known, string[] Given)
+{
+    public static readonly ProfileNames None = new([], []);
+
+    /// <summary>The usual names of environments. Those in one row mean the same.</summary>
+    private static readonly string[][] Usual =
+    [
+        ["prod", "production", "prd", "live"], ["staging", "stage", "stg", "preprod"], ["dev", "development"], ["qa", "uat"],
+    ];
+
+    public static bool IsUsual(string word) => SameAs(word).Length > 0;
+
+    public static ProfileNames Of(QuorumSettings settings)
+    {
+        var folder = Path.Combine(settings.Root, ".nuke");
+        string[] borrowed = string.IsNullOrEmpty(settings.ClusterFilesOf) ? [] : [settings.ClusterFilesOf];
+        string[] given = [.. borrowed, .. settings.EarlierProfiles, settings.Profile];
+        var files = Directory.Exists(folder) ? Directory.GetFiles(folder, "parameters.*.json") : [];
+        var withFile = files.Select(file => Path.GetFileNameWithoutExtension(file)["parameters.".Length..]);
+        return new([.. given.Union(withFile).Union(["local"])], given);
+    }
+
+    /// <param name="name">A file's name without its extension.</param>
+    /// <returns>The profile that the name ends in, or null if the file is for all profiles.</returns>
+    public string? In(string name) => Known
+        .Where(profile => name.EndsWith($".{profile}", StringComparison.OrdinalIgnoreCase))
+        .MaxBy(profile => profile.Length);
+
+    /// <summary>Returns the profile that has another usual name for the same environment, or null.</summary>
+    public string? LongOrShortFor(string word) => Known.FirstOrDefault(SameAs(word).Contains);
+
+    /// <summary>Ranks the files of one definition by their profile. The file with the highest rank is used.</summary>
+    /// <returns>A negative rank for a profile that is not part of this run.</returns>
+    public int Rank(string? profile)
+    {
+        if (profile is null) return 0;
+
+        return Given.Contains(profile) ? Array.LastIndexOf(Given, profile) + 1 : -1;
+    }
+
+    private static string[] SameAs(string word) => Array.Find(Usual, row => row.Contains(word, StringComparer.OrdinalIgnoreCase)) ?? [];
+}

@@ -1,0 +1,90 @@
+using System.Text.Json.Nodes;
+using Quorum.Declarations.Known;
+
+namespace Quorum.Declarations;
+
+/// <summary>Finds the changes after which the cluster deletes documents or snapshots sooner.</summary>
+internal static class Retention
+{
+    private const double ForEver = double.PositiveInfinity;
+    private const string DeleteAction = "policy.phases.delete.actions.delete";
+    private const string DeleteAge = "policy.phases.delete.min_age";
+    private const string PolicyName = "template.settings.lifecycle.name";
+
+    /// <summary>The values of which a smaller one keeps less, each with what holds when it is left out.</summary>
+    private static readonly Dictionary<string, double> Limits = new()
+    {
+        [DeleteAge] = 0,
+
+        // The delete phase counts from the rollover.
+        ["policy.phases.hot.actions.rollover.max_age"] = 0,
+        ["retention.expire_after"] = ForEver,
+        ["retention.max_count"] = ForEver,
+        ["retention.min_count"] = 0,
+        ["template.lifecycle.data_retention"] = ForEver,
+        ["template.data_stream_options.failure_store.lifecycle.data_retention"] = ForEver,
+        ["data_streams.lifecycle.retention.default"] = ForEver,
+        ["data_streams.lifecycle.retention.failures_default"] = ForEver,
+        ["data_streams.lifecycle.retention.max"] = ForEver,
+    };
+
+    /// <param name="present">All that the cluster has. A template takes its retention from its components too.</param>
+    /// <param name="future">All that it will have.</param>
+    /// <returns>A line for each value that would keep less. It completes "a deployment would".</returns>
+    public static IEnumerable<string> Cuts(
+        Change change, IReadOnlyDictionary<Id, Definition> present, IReadOnlyDictionary<Id, Definition> future)
+    {
+        if (!change.Acts || change.Wanted is null) return [];
+
+        // A policy that the cluster will have is known. If it deletes nothing, a template that names it keeps as much as before.
+        var after = ValuesOf(change.Wanted, future);
+        var policy = future.GetValueOrDefault(new(Kind.Ilm, after.GetValueOrDefault(PolicyName, "")));
+        if (policy is not null && !Deletes(JsonTree.Flat(policy.Body))) after.Remove(PolicyName);
+
+        return Cuts(change.Id, change.Stored is null ? null : ValuesOf(change.Stored, present), after);
+    }
+
+    /// <param name="before">The definition's values by their paths, or null when it is new.</param>
+    /// <inheritdoc cref="Cuts(Change, IReadOnlyDictionary{Id, Definition}, IReadOnlyDictionary{Id, Definition})"/>
+    public static IEnumerable<string> Cuts(Id id, Dictionary<string, string>? before, Dictionary<string, string> after)
+    {
+        // A new lifecycle policy deletes nothing until a template names it, and that template is judged.
+        if (id.Kind == Kind.Ilm && (before is null || !Deletes(after))) return [];
+        if (id.Kind == Kind.Ilm && !Deletes(before!)) return [$"let {id} delete indices after {after.GetValueOrDefault(DeleteAge, "0d")}"];
+
+        return
+            from path in Limits.Keys.Append(PolicyName)
+            let old = before?.GetValueOrDefault(path)
+            let next = after.GetValueOrDefault(path)
+            where KeepsLess(path, old, next)
+            select $"shorten a retention of {id}: {path} {old ?? "(none)"} → {next ?? "(none)"}";
+    }
+
+    private static Dictionary<string, string> ValuesOf(Definition definition, IReadOnlyDictionary<Id, Definition> all)
+    {
+        if (definition.Id.Kind == Kind.Setting)
+            return JsonTree.Flat(new JsonObject { [definition.Id.Name] = definition.Body.DeepClone() });
+
+        // A later component wins over an earlier one, and the template wins over all.
+        var names = definition.Body["composed_of"] as JsonArray ?? [];
+        var components = names.Select(name => all.GetValueOrDefault(new(Kind.Component, $"{name}"))).OfType<Definition>();
+        var values = new Dictionary<string, string>();
+        foreach (var (path, value) in components.Append(definition).SelectMany(part => JsonTree.Flat(part.Body)))
+            values[path] = value;
+        return values;
+    }
+
+    private static bool Deletes(Dictionary<string, string> policy) =>
+        policy.Keys.Any(path => path.StartsWith(DeleteAction, StringComparison.Ordinal));
+
+    /// <summary>Any other lifecycle policy counts, because its name does not tell how long it keeps an index.</summary>
+    private static bool KeepsLess(string path, string? old, string? next) => path == PolicyName
+        ? next is { Length: > 0 } && next != old
+        : Amount(next, Limits[path]) < Amount(old, Limits[path]);
+
+    private static double Amount(string? text, double withoutIt)
+    {
+        var amount = text is null ? null : EsValue.Whole(text) ?? EsValue.Milliseconds(text);
+        return amount is null or < 0 ? withoutIt : amount.Value;
+    }
+}

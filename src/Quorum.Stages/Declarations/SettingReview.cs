@@ -1,0 +1,130 @@
+using System.IO.Enumeration;
+using System.Text.Json.Nodes;
+using Quorum.Declarations.Known;
+using Quorum.Foundation;
+using Quorum.Images.Config;
+
+namespace Quorum.Declarations;
+
+/// <summary>Checks <c>settings.json</c>. Each setting is a definition of its own.</summary>
+internal sealed class SettingReview(SourceFile file, Version version)
+{
+    private const string Persistent = "persistent.", Allocation = "cluster.routing.allocation";
+    private const string InTheImage = "set it in images/elasticsearch/config/elasticsearch.yml";
+
+    /// <summary>These are static in every version, also where they come from a module that has no list.</summary>
+    private const string AlwaysStatic = "node.* path.* bootstrap.* discovery.seed_* thread_pool.* cluster.name "
+        + "network.host http.port http.max_* http.cors.* xpack.security.enabled xpack.security.*.ssl.* "
+        + "xpack.security.authc.realms.*.order xpack.ml.enabled xpack.watcher.enabled s3.client.* reindex.remote.*";
+
+    private static readonly Problem Static = new("cannot change while a node runs", InTheImage);
+
+    private static readonly (string Patterns, Problem Problem)[] Refused =
+    [
+        ("transient.*", new("would be lost in a restart", "move it to persistent")),
+        ($"{Allocation}.enable {Allocation}.exclude.* {Allocation}.include.* {Allocation}.require.* "
+            + $"{Allocation}.awareness.* cluster.routing.rebalance.enable cluster.auto_shrink_voting_configuration "
+            + $"{Receipt.Prefix}*",
+            new("is managed by the roll", "delete it")),
+        ($"cluster.blocks.* {Allocation}.disk.threshold_enabled", new("is for emergencies", "delete it")),
+        ("*password *secret_key *access_key *_token *.credentials *.secure_* *.Authorization",
+            new("is a secret", $"keep it in SSM as a secure setting: {Advice.Docs("secrets")}")),
+        ("index.*", new("is a setting of indices", "move it to an index template")),
+    ];
+
+    private readonly KnownSettings _known = KnownSettings.For(version.Major, version.Minor);
+    private readonly ChangeableSettings _changeable = ChangeableSettings.For(version);
+
+    /// <summary>
+    /// Whether the lists are those of this minor version. A patch may add a setting, but changes none.
+    /// </summary>
+    private bool HasOwnLists => _changeable.List.DistanceTo(version) == 0;
+
+    public IEnumerable<Definition> Read(JsonObject body)
+    {
+        foreach (var (path, value) in JsonTree.Leaves(body).Take(ClusterFolder.MaxDefinitions + 1))
+        {
+            if (value is JsonObject) continue;
+
+            var name = path.StartsWith(Persistent, StringComparison.Ordinal) ? path[Persistent.Length..] : path;
+            var problem = ProblemWith(name, value) ?? Judge(name, value!);
+            if (problem is null) yield return new(new(Kind.Setting, name), value!, file.PlaceOf(value!));
+            else file.Refuse(value, $"{name} {problem.What}", problem.Remedy);
+        }
+    }
+
+    private static bool IsOneOf(string patterns, string name) =>
+        patterns.Split(' ').Any(pattern => FileSystemName.MatchesSimpleExpression(pattern, name));
+
+    /// <summary>Returns what Quorum objects to, whatever the version.</summary>
+    private static Problem? ProblemWith(string name, JsonNode? value)
+    {
+        if (name == $"{Allocation}.disk.threshold_enabled" && $"{value}" == "true") return null;
+
+        foreach (var (patterns, problem) in Refused)
+        {
+            if (IsOneOf(patterns, name)) return problem;
+        }
+
+        if (value is null) return new("has no value", "delete it to get the default back");
+        if (!Review.IsReference(value)) return null;
+
+        return new(Review.WouldBeShown, $"keep it as a secure setting: {Advice.Docs("secrets")}");
+    }
+
+    /// <summary>Returns what Elasticsearch is certain to refuse, and warns of what it may refuse.</summary>
+    private Problem? Judge(string name, JsonNode value)
+    {
+        var form = _changeable.Find(name);
+        if (form is not null) return JudgeValue(name, value, form);
+
+        var isEverChangeable = ChangeableSettings.InAnyVersion(name);
+        if (IsOneOf(AlwaysStatic, name) && !isEverChangeable) return Static;
+        if (!_known.Has(name)) return JudgeUnknown(name, value);
+        if (_known.TakesOnTrust(name)) return JudgeOfModule(name);
+
+        var isCertain = HasOwnLists || (!isEverChangeable && version < ChangeableSettings.Newest);
+        if (isCertain) return Static;
+
+        file.Warn(value, $"{name} {Static.What} in Elasticsearch {_known.Version}", $"if yours agrees, {InTheImage}");
+        return null;
+    }
+
+    /// <summary>Most modules have no list. Deploy lets a node try their settings before the roll.</summary>
+    private Problem? JudgeOfModule(string name)
+    {
+        var meant = _changeable.Meant(name);
+        if (meant is not null) return new($"is no setting of Elasticsearch {version}", $"did you mean {meant}?");
+
+        var isListed = _changeable.List.IsCompleteFor(version) && _changeable.CoversSecurity;
+        if (!isListed || !ChangeableSettings.IsOfSecurity(name)) return null;
+
+        return new("is no setting that can change while a node runs", $"check its spelling, or {InTheImage}");
+    }
+
+    private Problem? JudgeValue(string name, JsonNode value, SettingForm form)
+    {
+        var expected = form.Expected(value is JsonArray ? value.ToJsonString() : $"{value}");
+        if (expected is null) return null;
+        if (HasOwnLists) return new("cannot have this value", $"write {expected}");
+
+        file.Warn(value, $"{name} cannot have this value in Elasticsearch {_known.Version}", $"write {expected}");
+        return null;
+    }
+
+    private Problem? JudgeUnknown(string name, JsonNode value)
+    {
+        var list = _changeable.List;
+        var isRemoved = version > list.Version && _known.HasDropped(name);
+        if (!list.IsCompleteFor(version) && !isRemoved && !_known.IsMisspelt(name))
+        {
+            var doubt = $"{name} is not in Quorum's list of settings, which is that of Elasticsearch {list.Version}";
+            file.Warn(value, doubt, $"check that {version} has it");
+            return null;
+        }
+
+        var unknown = $"is no setting of Elasticsearch {version}";
+        var nearest = _known.Nearest(name);
+        return nearest is null ? new(unknown, "delete it") : new(unknown, $"did you mean {nearest}?");
+    }
+}

@@ -1,0 +1,123 @@
+using System.Runtime.CompilerServices;
+using System.Text.Json.Nodes;
+using Quorum.Elasticsearch;
+
+namespace Quorum.Declarations.Simulation;
+
+/// <summary>Lets a node judge templates, component templates and pipelines. Its simulate APIs store nothing.</summary>
+/// <param name="superuser">Is called only if there is something to ask.</param>
+internal sealed class Simulator(Func<Task<ElasticsearchClient>> superuser, ClusterContent content)
+{
+    /// <summary>Dozens of built-in templates share one component, and each costs a request.</summary>
+    private const int MaxUndeclaredTemplates = 20;
+
+    /// <summary>Returns each refusal as soon as it is known, with the file and line that it concerns.</summary>
+    /// <exception cref="ElasticsearchException">The node could not be asked.</exception>
+    public async IAsyncEnumerable<string> RefusalsAsync(
+        IReadOnlyList<Definition> declared,
+        [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        var changed = declared.Where(definition => !content.Has(definition)).ToDictionary(each => each.Id);
+        var after = new Dictionary<Id, Definition>(content.Stored);
+        foreach (var definition in declared) after[definition.Id] = definition;
+
+        var refused = new HashSet<Id>();
+        foreach (var definition in changed.Values.Concat(Affected(after.Values, changed)))
+        {
+            // One mistake in a component is told once, and not again for each template that uses it.
+            var isTemplate = definition.Id.Kind == Kind.Template;
+            if (isTemplate && Composition.ComponentsOf(definition).Any(refused.Contains)) continue;
+
+            var reason = await JudgeAsync(definition, changed.Keys, after, cancellation);
+            if (reason is null) continue;
+
+            // What the node refuses even as it is stored is a quirk of the simulation.
+            var isChanged = changed.ContainsKey(definition.Id);
+            if (!isChanged && await JudgeAsync(definition, [], after, cancellation) is not null) continue;
+
+            refused.Add(definition.Id);
+            yield return Describe(definition, changed, reason).ReplaceLineEndings(" ");
+        }
+    }
+
+    /// <summary>Returns the templates that stay as they are, but use a component that changes.</summary>
+    private static IEnumerable<Definition> Affected(IEnumerable<Definition> all, Dictionary<Id, Definition> changed)
+    {
+        var affected = all
+            .Where(each => each.Id.Kind == Kind.Template && !changed.ContainsKey(each.Id))
+            .Where(template => Composition.ComponentsOf(template).Any(changed.ContainsKey))
+            .ToLookup(template => template.Place.Length > 0);
+        return affected[true].Concat(affected[false].OrderBy(each => each.IsBuiltIn).Take(MaxUndeclaredTemplates));
+    }
+
+    private static string Describe(Definition definition, Dictionary<Id, Definition> changed, string reason)
+    {
+        if (changed.ContainsKey(definition.Id))
+            return $"{definition.Place}: Elasticsearch refuses {definition.Id}: {reason}";
+
+        var component = changed[Composition.ComponentsOf(definition).First(changed.ContainsKey)];
+        return $"{component.Place}: Elasticsearch refuses {component.Id}, because it breaks {definition.Id}: {reason} "
+            + "→ change that template in cluster/ too; if it is to go, remove it in a Deploy of its own first";
+    }
+
+    /// <returns>Why the node refuses the definition, or null if it does not.</returns>
+    private async Task<string?> JudgeAsync(
+        Definition definition,
+        ICollection<Id> changed,
+        Dictionary<Id, Definition> after,
+        CancellationToken cancellation)
+    {
+        var kind = definition.Id.Kind;
+        if (kind == Kind.Pipeline) return await AskAsync(kind, ForPipeline(definition, changed.Select(id => after[id])), cancellation);
+        if (kind == Kind.Component) return await AskAsync(Kind.Template, ForComponent(definition), cancellation);
+        if (kind != Kind.Template) return null;
+
+        return await AskAsync(kind, ForTemplate(Composition.Inline(definition, changed, after)), cancellation);
+    }
+
+    private async Task<string?> AskAsync(Kind kind, JsonObject request, CancellationToken cancellation)
+    {
+        try
+        {
+            var client = await superuser();
+            await client.SimulateAsync(kind.Api, request, cancellation);
+            return null;
+        }
+        catch (ElasticsearchException error) when (NodeVerdict.IsRefusal(error))
+        {
+            return error.Cause ?? error.Reason;
+        }
+    }
+
+    private static JsonObject ForPipeline(Definition pipeline, IEnumerable<Definition> changed)
+    {
+        var emptyDocument = new JsonObject { ["_source"] = new JsonObject() };
+        return new() { ["pipeline"] = StoredScripts.Inlined(pipeline, changed), ["docs"] = new JsonArray(emptyDocument) };
+    }
+
+    /// <summary>
+    /// A component must be valid by itself, except for the parts that only make sense in a whole template.
+    /// </summary>
+    private static JsonObject ForComponent(Definition component)
+    {
+        var template = component.Body["template"]!.DeepClone().AsObject();
+        template.Remove("lifecycle");
+        template.Remove("data_stream_options");
+        foreach (var (_, alias) in template["aliases"] as JsonObject ?? []) (alias as JsonObject)?.Remove("filter");
+
+        return ForTemplate(new() { ["index_patterns"] = new JsonArray("quorum-simulated"), ["template"] = template });
+    }
+
+    private static JsonObject ForTemplate(JsonObject body)
+    {
+        // Objections finds the templates that clash. With this priority, the template clashes with none, not even with
+        // its own stored version.
+        body["priority"] = int.MaxValue - 1L;
+        if (body["template"]?["settings"] is not JsonObject settings) return body;
+
+        // The simulation makes an index of one shard, and so refuses every partition size.
+        var flat = Composition.Flat(settings);
+        if (flat.Remove("index.routing_partition_size")) body["template"]!["settings"] = flat;
+        return body;
+    }
+}

@@ -1,0 +1,96 @@
+using System.Text.Json.Nodes;
+using Quorum.Elasticsearch;
+
+namespace Quorum.Declarations.Simulation;
+
+/// <summary>
+/// Lets a node judge what it cannot simulate: settings, lifecycle policies and roles. A trial sends changes, so Deploy
+/// makes it before the roll, and Plan never does. Nothing that it sends takes effect.
+/// </summary>
+internal sealed class Trial(ElasticsearchClient deploy, ElasticsearchClient superuser)
+{
+    /// <summary>No index and no user refers to a definition of this name.</summary>
+    private const string Name = "quorum-trial";
+
+    /// <returns>A line for each change that the node refuses.</returns>
+    public async Task<List<string>> RefusalsAsync(ChangeSet set, ClusterContent content, CancellationToken cancellation)
+    {
+        var puts = set.Changes.Where(change => change.Acts);
+        var wanted = puts.Select(change => change.Wanted).OfType<Definition>().ToList();
+        var refusals = new List<string>();
+
+        var settings = wanted.FindAll(definition => definition.Id.Kind == Kind.Setting);
+        if (settings.Count > 0 && await TrySettingsAsync(settings, cancellation) is not null)
+        {
+            // The node names only the first mistake, so each setting is tried by itself.
+            foreach (var setting in settings) Note(setting, await TrySettingsAsync([setting], cancellation));
+        }
+
+        foreach (var kind in (Kind[])[Kind.Ilm, Kind.Role])
+        {
+            var scratch = new Id(kind, Name);
+            var needsCleaning = content.Stored.ContainsKey(scratch);
+            foreach (var definition in wanted)
+            {
+                if (BodyFor(kind, definition) is not { } body) continue;
+
+                needsCleaning = true;
+                Note(definition, await TryAsync(superuser, scratch.Path, body, cancellation));
+            }
+
+            if (needsCleaning) await superuser.DefineAsync(scratch.Path, body: null, cancellation);
+        }
+
+        return refusals;
+
+        void Note(Definition definition, string? reason)
+        {
+            var refusal = $"{definition.Place}: Elasticsearch refuses {definition.Id}: {reason}";
+            if (reason is not null) refusals.Add(refusal.Replace(Name, definition.Id.Name).ReplaceLineEndings(" "));
+        }
+    }
+
+    /// <returns>Null if the definition brings nothing of this kind.</returns>
+    private static JsonObject? BodyFor(Kind kind, Definition definition)
+    {
+        if (kind == Kind.Role && definition.Account?.OwnRole is { } ownRole) return ownRole.ToJson();
+        if (kind != definition.Id.Kind) return null;
+
+        // The snapshot policy that a lifecycle policy waits for may come with the same run.
+        var body = definition.Body.DeepClone().AsObject();
+        (body["policy"]?["phases"]?["delete"]?["actions"] as JsonObject)?.Remove("wait_for_snapshot");
+        return body;
+    }
+
+    /// <summary>
+    /// Sends the settings in a request that must fail. The node takes all of a request or nothing, and checks its
+    /// transient part first. So if it complains of the persistent part, it has found nothing wrong with the settings.
+    /// </summary>
+    private async Task<string?> TrySettingsAsync(List<Definition> settings, CancellationToken cancellation)
+    {
+        var values = settings.Select(each => KeyValuePair.Create(each.Id.Name, (JsonNode?)each.Body.DeepClone()));
+        var request = new JsonObject
+        {
+            ["transient"] = new JsonObject(values),
+            ["persistent"] = new JsonObject { ["search.max_buckets"] = Name },
+        };
+
+        var reason = await TryAsync(deploy, Kind.Setting.Api, request, cancellation);
+        var isOwnMistake = reason?.Contains(Name, StringComparison.Ordinal) == true;
+        return isOwnMistake ? null : reason?.Replace("transient setting", "setting");
+    }
+
+    private static async Task<string?> TryAsync(
+        ElasticsearchClient client, string path, JsonObject body, CancellationToken cancellation)
+    {
+        try
+        {
+            await client.DefineAsync(path, body, cancellation);
+            return null;
+        }
+        catch (ElasticsearchException error) when (NodeVerdict.IsRefusal(error))
+        {
+            return error.Cause is null ? error.Reason : $"{error.Reason}: {error.Cause}";
+        }
+    }
+}

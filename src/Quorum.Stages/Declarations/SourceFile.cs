@@ -1,0 +1,198 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Quorum.Foundation;
+using Quorum.Input.Settings;
+using Quorum.Input.Text;
+using YamlDotNet.Core;
+using YamlDotNet.Core.Events;
+
+namespace Quorum.Declarations;
+
+/// <summary>Reads a file of <c>cluster/</c>, and remembers the line of each value.</summary>
+internal sealed class SourceFile(TextFile file, Findings findings)
+{
+    private const string WriteOrDelete = "write what it declares; to remove that from the cluster, delete the file";
+    private const string QuoteIt = "put the value in quotes";
+
+    private readonly Dictionary<JsonNode, int> _lines = [];
+
+    public bool IsRefused { get; private set; }
+
+    public string PlaceOf(JsonNode node) => findings.Place(file.Path, LineOf(node));
+
+    public void Refuse(JsonNode? at, string problem, Remedy remedy) => RefuseLine(LineOf(at), problem, remedy);
+
+    public void Warn(JsonNode at, string problem, Remedy remedy) =>
+        findings.Warn(file.Path, LineOf(at), problem, remedy);
+
+    /// <returns>Null when the file is refused.</returns>
+    public JsonObject? Read()
+    {
+        var isYaml = Path.GetExtension(file.Path).ToLowerInvariant() is ".yml" or ".yaml";
+        var root = isYaml ? ReadYaml() : ReadJson();
+        if (!IsRefused && root is not JsonObject)
+            Refuse(root, "the file holds no object", "write the body of the request");
+
+        return IsRefused ? null : (JsonObject?)root;
+    }
+
+    /// <summary>Refuses a part of a text that may span many lines. The line is that of the part, where the file shows it.</summary>
+    /// <param name="earlier">How often the same part stands in the text before.</param>
+    public void RefusePart(JsonNode text, string part, int earlier, string problem, Remedy remedy)
+    {
+        var lines = file.Lines.Skip(LineOf(text)!.Value - 1)
+            .SelectMany(line => Enumerable.Repeat((int?)line.Number, line.Text.AsSpan().Count(part)));
+        RefuseLine(lines.ElementAtOrDefault(earlier) ?? LineOf(text), problem, remedy);
+    }
+
+    /// <summary>Makes the body of a request from synonym rules in Solr's format, or from a search template.</summary>
+    /// <returns>Null when the file is refused.</returns>
+    public JsonObject? ReadPlain(Kind kind)
+    {
+        if (string.IsNullOrWhiteSpace(file.Text))
+        {
+            RefuseLine(1, JsonText.Empty, WriteOrDelete);
+            return null;
+        }
+
+        if (kind == Kind.Script) return new() { ["script"] = new JsonObject { ["lang"] = "mustache", ["source"] = file.Text } };
+
+        var rules = from line in file.Lines
+                    let rule = line.Text.Trim()
+                    where rule is not ([] or ['#', ..])
+                    select At(line.Number, new JsonObject { ["synonyms"] = rule });
+        return new() { ["synonyms_set"] = new JsonArray([.. rules]) };
+    }
+
+    /// <summary>A value that was added after the reading has the line of what holds it.</summary>
+    private int? LineOf(JsonNode? node)
+    {
+        if (node is null) return null;
+
+        return _lines.TryGetValue(node, out var line) ? line : LineOf(node.Parent) ?? 1;
+    }
+
+    private void RefuseLine(long? line, string problem, Remedy remedy)
+    {
+        IsRefused = true;
+        findings.Refuse(file.Path, (int?)line, problem, $"{remedy}");
+    }
+
+    private JsonNode? ReadJson()
+    {
+        var json = new JsonText(file.Text);
+        if (json.Problem is null) return ReadJsonValue(json, json.Root);
+
+        var (line, why) = json.Problem.Value;
+        RefuseLine(line, why, why == JsonText.Empty ? WriteOrDelete : "correct it");
+        return null;
+    }
+
+    private JsonNode? ReadJsonValue(JsonText json, JsonElement element)
+    {
+        switch (element.ValueKind)
+        {
+            case JsonValueKind.Object:
+                var map = new JsonObject();
+                foreach (var pair in element.EnumerateObject())
+                    Add(map, pair.Name, json.LineOf(pair), ReadJsonValue(json, pair.Value));
+                return At(json.LineOf(element), map);
+            case JsonValueKind.Array:
+                var items = element.EnumerateArray().Select(item => ReadJsonValue(json, item));
+                return At(json.LineOf(element), new JsonArray([.. items]));
+            default:
+                return At(json.LineOf(element), JsonValue.Create(element));
+        }
+    }
+
+    private JsonNode? ReadYaml()
+    {
+        var parser = YamlSyntax.Open(file, findings);
+        if (parser is null)
+        {
+            IsRefused = true;
+            return null;
+        }
+
+        parser.Consume<StreamStart>();
+        JsonNode? root = null;
+        while (!IsRefused && parser.TryConsume<DocumentStart>(out var document))
+        {
+            // A line of dashes above or below the text begins an empty document, which is allowed.
+            if (root is null || IsAtEmptyValue(parser)) root = ReadYamlValue(parser) ?? root;
+            else RefuseLine(document.Start.Line, "a second document begins", "keep one in each file");
+
+            parser.TryConsume<DocumentEnd>(out _);
+        }
+
+        if (!IsRefused && root is null) RefuseLine(1, JsonText.Empty, WriteOrDelete);
+        return root;
+    }
+
+    private static bool IsAtEmptyValue(IParser parser) => parser.Accept<Scalar>(out var scalar) && scalar.Value == "";
+
+    private JsonNode? ReadYamlValue(IParser parser)
+    {
+        var start = parser.Consume<ParsingEvent>();
+        var line = start.Start.Line;
+        switch (start)
+        {
+            case Scalar scalar when YamlScalar.TryRead(scalar, out var value):
+                if (YamlScalar.HasLeadingZero(scalar)) WarnOfLeadingZeros(line);
+                return At(line, value);
+            case NodeEvent node when HasUnusableTag(node):
+                RefuseLine(
+                    line, "a value that begins with ! has a tag, and this one is unknown or does not fit", QuoteIt);
+                return null;
+            case MappingStart:
+                return At(line, ReadYamlMapping(parser));
+            case SequenceStart:
+                return At(line, ReadYamlSequence(parser));
+            case AnchorAlias:
+                RefuseLine(
+                    line,
+                    "aliases are not supported",
+                    "write the value out; put a pattern that begins with * in quotes");
+                return null;
+            default:
+                RefuseLine(line, "JSON has no such value", QuoteIt);
+                return null;
+        }
+    }
+
+    private static bool HasUnusableTag(NodeEvent node) =>
+        !node.Tag.IsEmpty && node.Tag.Value is not (YamlScalar.TagPrefix + "map" or YamlScalar.TagPrefix + "seq");
+
+    private void WarnOfLeadingZeros(long line) =>
+        findings.Warn(file.Path, (int)line, "a number loses its leading zeros", $"delete them, or {QuoteIt}");
+
+    private JsonObject ReadYamlMapping(IParser parser)
+    {
+        var map = new JsonObject();
+        while (!IsRefused && parser.TryConsume<Scalar>(out var name))
+            Add(map, name.Value, name.Start.Line, ReadYamlValue(parser));
+
+        if (IsRefused || parser.TryConsume<MappingEnd>(out _)) return map;
+
+        RefuseLine(parser.Current?.Start.Line, "a name is not plain text", "put values such as {{field}} in quotes");
+        return map;
+    }
+
+    private JsonArray ReadYamlSequence(IParser parser)
+    {
+        var list = new JsonArray();
+        while (!IsRefused && !parser.TryConsume<SequenceEnd>(out _)) list.Add(ReadYamlValue(parser));
+        return list;
+    }
+
+    private void Add(JsonObject map, string name, long line, JsonNode? value)
+    {
+        if (!map.TryAdd(name, At(line, value))) RefuseLine(line, $"{name} is given twice", "keep one");
+    }
+
+    private JsonNode? At(long line, JsonNode? node)
+    {
+        if (node is not null) _lines[node] = (int)line;
+        return node;
+    }
+}

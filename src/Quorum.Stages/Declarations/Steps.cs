@@ -1,0 +1,50 @@
+using Quorum.Declarations.Simulation;
+
+namespace Quorum.Declarations;
+
+/// <summary>Orders changes into steps. A step is what one request changes.</summary>
+internal static class Steps
+{
+    /// <summary>
+    /// Gives each change its own step. Settings share one step, because Elasticsearch checks them against each other.
+    /// </summary>
+    public static List<Change[]> Of(IEnumerable<Change> changes) => changes
+        .Where(change => change.Verb != Verb.Release)
+        .GroupBy(change => change.Id.Kind == Kind.Setting ? null : change.Id)
+        .Select(step => step.ToArray())
+        .ToList();
+
+    /// <summary>
+    /// Elasticsearch checks a component against the templates that it has, so a component and a template that change
+    /// together may fit in neither order. In these steps each such template first gets its new components written into
+    /// it, and refers to them again once they are in place. A new index gets a whole template at every moment.
+    /// </summary>
+    /// <returns>Null if no declared template uses a component that changes.</returns>
+    public static List<Change[]>? Bridged(List<Change[]> steps, ChangeSet set)
+    {
+        var components = steps.Select(step => step[0].Id).Where(id => id.Kind == Kind.Component).ToList();
+        var templates = set.Before.Values
+            .Where(stored => stored.Id.Kind == Kind.Template)
+            .Where(stored => Composition.ComponentsOf(stored).Any(components.Contains))
+            .Select(stored => (Stored: stored, Wanted: set.After.GetValueOrDefault(stored.Id)))
+            .Where(template => template.Wanted is { Place.Length: > 0 })
+            .ToList();
+        if (templates.Count == 0) return null;
+
+        List<Change[]> onto = [];
+        List<Change[]> off = [];
+        foreach (var (stored, wanted) in templates)
+        {
+            var bridge = wanted! with { Body = Composition.Inline(wanted, components, set.After) };
+            onto.Add([new(Verb.Update, stored.Id, bridge, stored, Receipt: null)]);
+            off.Add([new(Verb.Update, stored.Id, wanted, bridge, Receipt: null)]);
+        }
+
+        var bridged = steps.FindAll(step => !templates.Exists(template => template.Stored.Id == step[0].Id));
+        bridged.InsertRange(bridged.FindLastIndex(IsOfComponent) + 1, off);
+        bridged.InsertRange(bridged.FindIndex(IsOfComponent), onto);
+        return bridged;
+    }
+
+    public static bool IsOfComponent(Change[] step) => step[0].Id.Kind == Kind.Component;
+}

@@ -1,0 +1,77 @@
+using System.Globalization;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using YamlDotNet.Core;
+using YamlDotNet.Core.Events;
+
+namespace Quorum.Declarations;
+
+/// <summary>Reads a single value by the rules of YAML's core schema.</summary>
+internal static partial class YamlScalar
+{
+    public const string TagPrefix = "tag:yaml.org,2002:";
+
+    /// <returns>False when JSON has no such value, or when its tag is unknown or does not fit.</returns>
+    public static bool TryRead(Scalar scalar, out JsonNode? value)
+    {
+        var tag = scalar.Tag.IsEmpty ? null : scalar.Tag.Value;
+        value = scalar.Value;
+
+        var isTaggedAsText = tag is "!" or TagPrefix + "str";
+        var isQuotedOrBlock = tag is null && scalar.Style != ScalarStyle.Plain;
+        if (isTaggedAsText || isQuotedOrBlock) return true;
+
+        var json = Json(scalar.Value);
+        if (json is null) return tag is null && !Number().IsMatch(scalar.Value);
+
+        value = JsonNode.Parse(json);
+        return Fits(tag, value?.GetValueKind());
+    }
+
+    /// <summary>Finds a value such as 010, which is ten here, eight in YAML 1.1, and often meant as text.</summary>
+    public static bool HasLeadingZero(Scalar scalar) =>
+        scalar is { Style: ScalarStyle.Plain, Tag.IsEmpty: true, Value: ['0', _, ..] }
+        && scalar.Value.All(char.IsAsciiDigit);
+
+    private static bool Fits(string? tag, JsonValueKind? kind) => tag switch
+    {
+        null => true,
+        TagPrefix + "null" => kind is null,
+        TagPrefix + "bool" => kind is JsonValueKind.True or JsonValueKind.False,
+        TagPrefix + "int" or TagPrefix + "float" => kind is JsonValueKind.Number,
+        _ => false,
+    };
+
+    /// <returns>Null for text, and for a number that is out of range.</returns>
+    private static string? Json(string text) => text switch
+    {
+        "" or "~" or "null" or "Null" or "NULL" => "null",
+        "true" or "True" or "TRUE" => "true",
+        "false" or "False" or "FALSE" => "false",
+        _ when JsonNumber().IsMatch(text) => text,
+        _ when Number().IsMatch(text) => NumberAsJson(text),
+        _ => null,
+    };
+
+    private static string? NumberAsJson(string text)
+    {
+        if (text is ['0', 'x', .. var hex]) return hex.Length <= 16 ? $"{Convert.ToUInt64(hex, 16)}" : null;
+        if (text is ['0', 'o', .. var octal]) return octal.Length <= 21 ? $"{Convert.ToUInt64(octal, 8)}" : null;
+
+        var culture = CultureInfo.InvariantCulture;
+        if (Int128.TryParse(text, culture, out var whole)) return whole.ToString(culture);
+
+        var isFinite = double.TryParse(text, culture, out var real) && double.IsFinite(real);
+        return isFinite ? JsonSerializer.Serialize(real) : null;
+    }
+
+    // This pattern allows no exponent, because an integer setting accepts 1000 but not 1e3.
+    [GeneratedRegex(@"\A-?(0|[1-9][0-9]*)(\.[0-9]+)?\z")]
+    private static partial Regex JsonNumber();
+
+    [GeneratedRegex(
+        @"\A(0o[0-7]+|0x[0-9a-fA-F]+|[-+]?((\.[0-9]+|[0-9]+(\.[0-9]*)?)([eE][-+]?[0-9]+)?"
+        + @"|\.(inf|Inf|INF))|\.(nan|NaN|NAN))\z")]
+    private static partial Regex Number();
+}

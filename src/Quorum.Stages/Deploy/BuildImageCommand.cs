@@ -1,0 +1,206 @@
+using Docker.DotNet;
+using Quorum.Declarations.Deploying;
+using Quorum.Foundation;
+using Quorum.History;
+using Quorum.Images;
+using Quorum.Images.Kibana;
+using Quorum.Local;
+using Quorum.Pipeline;
+using Quorum.Running;
+using Quorum.Settings;
+using Quorum.Verification;
+
+namespace Quorum.Deploy;
+
+/// <summary>
+/// Builds the image, unless the registry has this content already: its tag is a hash of what goes into it. The image
+/// stays on this machine until PushToEcr.
+/// </summary>
+/// <param name="Confirm">The cluster's name. It allows removals from a checkout that is behind.</param>
+internal sealed record BuildImageCommand(string? Confirm = null) : Command
+{
+    /// <summary>The label with the content tag. It identifies an image that an interrupted run left behind.</summary>
+    public const string TagLabel = "org.quorum.content-tag";
+
+    private const string OciLabel = "org.opencontainers.image.";
+    private const string InRegistry = "the registry has this content";
+
+    /// <param name="digest">The image's digest, if the registry has it.</param>
+    /// <returns>Warnings for the outcome.</returns>
+    private delegate Task<KeyValuePair<string, string>[]> CheckBeforeBuild(string? digest);
+
+    public override Effect Effect => Effect.ChangesThisMachine;
+
+    /// <summary>The run goes on to the cluster, so this first stage also refuses its removals.</summary>
+    public bool LeadsToTheCluster { get; init; }
+
+    /// <summary>The run skips <c>ProvisionInfra</c>, so it removes nothing of the stack.</summary>
+    public bool SkipsTheStack { get; init; }
+
+    public override async Task<StageOutcome> RunAsync(CommandRun run)
+    {
+        // The first stage refuses a wrong cluster/ too, before anything is pushed or provisioned.
+        var declarations = new ClusterDeclarations(run.Context);
+        await run.Context.CheckAccountOnAwsAsync(run.Progress, run.Cancellation);
+        var upgrade = await run.Context.Versions.RequireAsync(run.Cancellation);
+        if (LeadsToTheCluster) await RequireNoLossAsync(run);
+        await RequireKibanaAsync(run, run.Image);
+
+        var (outcome, image) = await BuildAsync(
+            run, run.Image, digest => declarations.CheckAsync(digest, run.Cancellation));
+        var kibana = run.Image.Kibana is { } ofKibana ? await BuildAsync(run, ofKibana, check: null) : null;
+
+        run.Results.Built = image with { Kibana = kibana?.Value };
+        return outcome.With(upgrade).WithKibana(kibana?.Outcome);
+    }
+
+    public override async Task<StageOutcome> PreviewAsync(CommandRun run)
+    {
+        var outcome = await PreviewAsync(run, run.Image);
+        var guard = new RemovalGuard(run.Context, Confirm) { IsPreview = true, SkipsTheStack = SkipsTheStack };
+        if (LeadsToTheCluster) await guard.RequireAsync(run.Cancellation);
+        return outcome;
+    }
+
+    private async Task<StageOutcome> PreviewAsync(CommandRun run, PlannedImage planned)
+    {
+        KeyValuePair<string, string>[] found = [.. planned.Source.Facts, .. planned.Kibana?.Source.Facts ?? []];
+        if (await run.Context.IsLocalCloudDownAsync(run.Cancellation))
+        {
+            run.Context.Versions.RequireVersion();
+            return StageOutcome.Planned(Name, $"would build, unless {InRegistry}: {LocalUpCommand.NotRunning}")
+                .With(found);
+        }
+
+        var upgrade = await run.Context.Versions.RequireAsync(run.Cancellation);
+        await RequireKibanaAsync(run, planned);
+
+        var (tag, digest) = await planned.LookAsync(run.Cancellation);
+        var outcome = digest is null
+            ? StageOutcome.Planned(Name, $"would build {planned.Name(tag)}", ("tag", tag))
+            : StageOutcome.Unchanged(Name, InRegistry, ("tag", tag), ("digest", digest));
+        var kibana = planned.Kibana is null ? null : await PreviewAsync(run, planned.Kibana);
+        return outcome.With([upgrade, .. found]).WithKibana(kibana);
+    }
+
+    /// <summary>A person hears at once that a deployment goes back, while there is still time to stop it.</summary>
+    private async Task RequireNoLossAsync(CommandRun run)
+    {
+        var guard = new RemovalGuard(run.Context, Confirm) { SkipsTheStack = SkipsTheStack };
+        await guard.RequireAsync(run.Cancellation);
+
+        var wayBack = await guard.WayBackAsync(run.Cancellation);
+        if (wayBack is not null) run.Output.Say($"This deployment {RemovalGuard.GoesBack} {wayBack}.");
+    }
+
+    /// <summary>Checks Kibana's file, its pin and its repository before anything is built.</summary>
+    private static async Task RequireKibanaAsync(CommandRun run, PlannedImage planned)
+    {
+        if (planned.Kibana is not { } kibana) return;
+        try
+        {
+            await kibana.LookAsync(run.Cancellation);
+        }
+        catch (Amazon.Runtime.AmazonServiceException denied) when (denied.ErrorCode == "AccessDeniedException")
+        {
+            throw new StageException(
+                $"This role may not use Kibana's repository {kibana.Settings.RepositoryName} yet. Nothing was changed.",
+                $"log in as an administrator of the account and run {Advice.ProvisionInfra} once; then {Advice.Again}",
+                denied);
+        }
+    }
+
+    private async Task<StageRun<BuiltImage>> BuildAsync(CommandRun run, PlannedImage planned, CheckBeforeBuild? check)
+    {
+        using var input = await planned.ReadAsync(planned.Settings.Cloud == CloudKind.Aws, run.Cancellation);
+        var image = input.Image;
+        run.Progress.Report(new("tag", image.Tag, null, $"{image.Context.Entries.Count} entries"));
+
+        var digest = await planned.DigestAsync(image.Tag, run.Cancellation);
+        var warnings = check is null ? [] : await check(digest);
+
+        var baseImage = input.Arguments["BASE_IMAGE"] + (image.BaseDigest is null ? " (not pinned)" : "");
+        (string, string)[] facts = [("tag", image.Tag), ("base", baseImage), ("platform", planned.Settings.Platform)];
+
+        StageRun<BuiltImage> made;
+        if (digest is not null)
+        {
+            var unchanged = StageOutcome.Unchanged(Name, InRegistry, [.. facts, ("digest", digest)]);
+            made = new(unchanged, image with { Digest = digest });
+        }
+        else if (input.WhyNoEngine is not null) made = Pack(planned.Settings, image, input.WhyNoEngine, facts);
+        else made = new(await BuildOnEngineAsync(run, planned, input, facts), image);
+
+        return made with { Outcome = made.Outcome.With([.. planned.Source.Facts, .. warnings]) };
+    }
+
+    /// <summary>Simulated nodes need only the files, so the Dockerfile is not run.</summary>
+    private StageRun<BuiltImage> Pack(QuorumSettings settings, BuiltImage image, string why, (string, string)[] facts)
+    {
+        // In a real build the Dockerfile sets the version's label.
+        var labels = Labels(settings, image);
+        labels[$"{OciLabel}version"] = settings.ElasticsearchVersion;
+
+        var files = Words.Count(image.Context.Entries.Count(entry => entry.Kind == ContextKind.File), "file");
+        var summary = settings.AreOfKibana
+            ? $"simulated, because {why}"
+            : $"packed {files}; simulated nodes need no Docker build";
+        var outcome = StageOutcome.Changed(Name, summary, [.. facts, ("why not built", why)]);
+        return new(outcome, image with { Packed = new(new(image.Context.OpenTar), labels) });
+    }
+
+    private async Task<StageOutcome> BuildOnEngineAsync(
+        CommandRun run, PlannedImage planned, ImageInput input, (string, string)[] facts)
+    {
+        using var engine = input.Engine ?? await new EngineFinder().DockerAsync(run.Cancellation);
+        run.Progress.Report(new("engine", engine.Name));
+
+        var builder = new ImageBuilder(engine, input.Image.Context);
+        var labels = Labels(planned.Settings, input.Image);
+        var steps = new List<BuildStep>();
+        foreach (var part in input.Image.Parts)
+        {
+            // An interrupted run may have pushed or built one platform. Only the content tag says that all are there.
+            if (await planned.DigestAsync(part.Tag, run.Cancellation) is not null) continue;
+            if (await IsOnEngineAsync(engine, part, input.Image.Tag, run.Cancellation)) continue;
+
+            steps.AddRange(await builder.BuildAsync(part, input.Arguments, labels, run.Progress, run.Cancellation));
+        }
+
+        if (steps.Count == 0)
+            return StageOutcome.Unchanged(Name, "the engine has this image from an earlier run", facts);
+
+        var cached = steps.Count(step => step.Cached);
+        return StageOutcome.Changed(Name, $"built in {steps.Count} steps, {cached} from the engine's cache", facts);
+    }
+
+    private static async Task<bool> IsOnEngineAsync(
+        DockerEngine engine, ImagePart part, string tag, CancellationToken cancellation)
+    {
+        try
+        {
+            // A build that was refused for its platform has left its image behind, too.
+            var left = await engine.Client.Images.InspectImageAsync(part.Name, cancellation);
+            return left.Config?.Labels?[TagLabel] == tag && left.Architecture == part.Architecture;
+        }
+        catch (Exception error) when (error is DockerApiException or KeyNotFoundException)
+        {
+            return false;
+        }
+    }
+
+    // Labels do not affect the tag. Otherwise every commit would mean another image and another roll.
+    private static Dictionary<string, string> Labels(QuorumSettings settings, BuiltImage image)
+    {
+        var labels = new Dictionary<string, string>
+        {
+            [TagLabel] = image.Tag,
+            [$"{OciLabel}base.name"] = settings.BaseImage,
+        };
+        if (image.BaseDigest is not null) labels[$"{OciLabel}base.digest"] = image.BaseDigest;
+
+        var commit = Environment.GetEnvironmentVariable("GITHUB_SHA");
+        if (!string.IsNullOrEmpty(commit)) labels[$"{OciLabel}revision"] = commit;
+        return labels;
+    }
+}

@@ -1,0 +1,117 @@
+using Quorum.Foundation;
+using Quorum.Input.Settings;
+using Quorum.Provisioning.Pinning;
+using Quorum.Running;
+using Quorum.Settings;
+using Quorum.Stack.Engines;
+using Quorum.Stack.Graph;
+
+namespace Quorum.Pipeline;
+
+/// <summary>Turns what a run was given into checked settings.</summary>
+public static class GivenSettings
+{
+    /// <exception cref="StageException">
+    /// Values are wrong, or a file that they refer to is. The message says where each value was given.
+    /// </exception>
+    public static QuorumSettings Read(BuildInput input)
+    {
+        try
+        {
+            var read = SettingsReader.Read(
+                input.Root,
+                input.Profile,
+                name => TextOf(input, name),
+                settings => [.. UnknownNames(settings), .. GroupDefault.Refusals(settings.Infra, input)]);
+
+            read = read with { Origin = new(input, Read) };
+            var profiles = input.Items(BuildShape.Profile);
+            return profiles.Count > 1 ? read with { EarlierProfiles = [.. profiles.SkipLast(1)] } : read;
+        }
+        catch (InputException refusal)
+        {
+            throw input.Located(refusal);
+        }
+    }
+
+    /// <summary>Returns the JSON schema of the build's parameters files.</summary>
+    public static string Schema(BuildShape build) => ParameterSchema.Of(build, SkippableRules.Names);
+
+    /// <summary>Warns of files of the repository that are valid but not used, and of consent that stands in one.</summary>
+    /// <exception cref="StageException">A file is damaged.</exception>
+    public static IEnumerable<string> Warnings(QuorumSettings settings)
+    {
+        if (AmiLock.WhyUnused(settings) is { } pin) yield return pin;
+        if (KnownVersionsFile.WhyUnused(settings.Root) is { } list) yield return list;
+        foreach (var warning in OfTheProfile(settings)) yield return warning;
+    }
+
+    /// <summary>Warns of valid values that probably do not do what the team wants.</summary>
+    internal static IEnumerable<string> OfTheProfile(QuorumSettings settings) =>
+        settings.Consent.InFiles.Concat(SecondLocalFile(settings)).Concat(PulumiVariables.Warnings(settings));
+
+    /// <summary>
+    /// Warns of the checkout's slots, only in a run that deploys. Other commands describe the deployed cluster, whose slots may differ.
+    /// </summary>
+    internal static IEnumerable<string> OfTheSlots(QuorumSettings settings, IEnumerable<Command> commands) =>
+        commands.Any(command => command.DeploysAs is not null) ? TierOverlap.Warnings(settings.Infra.Slots) : [];
+
+    /// <summary>Returns the values that change no slot, because every node group has its own.</summary>
+    internal static IEnumerable<InputProblem> WithoutEffect(QuorumSettings settings, BuildInput input) =>
+        GroupDefault.Warnings(settings.Infra, input);
+
+    /// <summary>
+    /// Returns the reader's problems and those of the values that it could read, so that people get them all at once.
+    /// </summary>
+    public static IReadOnlyList<InputProblem> AllProblems(BuildInput input)
+    {
+        try
+        {
+            Read(input);
+            return input.Problems;
+        }
+        catch (StageException error)
+        {
+            var found = (error as InputException)?.Problems ?? [];
+
+            // Missing values are not reported, because the reader may have failed to read them.
+            var more = found
+                .Where(problem => problem.Place is not null && problem.Value.Length > 0)
+                .Where(problem => input.Problems.All(told => told.Parameter != problem.Parameter));
+            return [.. input.Problems, .. more];
+        }
+    }
+
+    private static IEnumerable<string> SecondLocalFile(QuorumSettings settings)
+    {
+        var file = ParameterFile.NameOf(settings.Profile);
+        if (file == ParameterFile.For(settings.Profile) || !File.Exists(Path.Combine(settings.Root, file))) yield break;
+
+        yield return $"{file} is read only with --profile {settings.Profile}, so the local cluster has two configurations. "
+            + $"Move its values to {ParameterFile.Common}, or give the file another name and use that profile";
+    }
+
+    private static string? TextOf(BuildInput input, string name)
+    {
+        if (name != InfraOptions.Parameter) return input.Text(name);
+
+        // The sources are merged, because a single option on the command line must not drop the profile's others.
+        var generalFirst = input.Of(name).Reverse().Select(value => value.Text);
+        var allowed = input.Text("Allow");
+        var allowPair = string.IsNullOrEmpty(allowed) ? null : $"allow={allowed}";
+        return InfraOptions.Merge([.. generalFirst, allowPair]);
+    }
+
+    private static IEnumerable<InputProblem> UnknownNames(QuorumSettings settings)
+    {
+        var known = settings.KnownVersions.Names;
+        var right = $"expected names of known problems: {Words.List(known)}";
+        var unknown = settings.AllowVersions.Except(known)
+            .Select(name => new InputProblem("AllowVersions", name, right));
+        var lender = settings.ClusterFilesOf;
+        if (!string.IsNullOrEmpty(lender) && !File.Exists(Path.Combine(settings.Root, ParameterFile.For(lender))))
+            unknown = unknown.Append(new(nameof(settings.ClusterFilesOf), lender, "expected a profile that has a file in .nuke"));
+
+        return SkippableRules.Problems(settings).Concat(unknown);
+    }
+}

@@ -1,0 +1,85 @@
+using Quorum.Declarations.Deploying;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.History;
+using Quorum.Pipeline;
+using Quorum.Roll;
+using Quorum.Rollout;
+using Quorum.Running;
+
+namespace Quorum.Deploy;
+
+/// <summary>
+/// Keeps <c>cluster/</c> from waiting for AWS. Removed and new logins are applied before the roll, which may take hours or be
+/// cancelled. The rest is applied when a slot holds the roll up, and the run still fails.
+/// </summary>
+internal sealed class HeldRoll(CommandRun run, ProvisionedCluster cluster, ClusterDeclarations declarations, RemovalGuard removals)
+{
+    /// <summary>A failure is only a warning, because the roll may be what fixes the cluster.</summary>
+    public async Task ApplyLoginsAsync()
+    {
+        if (!await declarations.MayHaveChangedAsync(run.Cancellation) || !await cluster.HasFormedAsync(run.Cancellation)) return;
+
+        var whyNot = await cluster.WhyAwayAsync(run.Cancellation) ?? await TryLoginsAsync();
+        if (whyNot is null) return;
+
+        run.Output.Say($"warning: any removed or new logins will be tried again after the roll. They cannot be applied now: {whyNot}");
+    }
+
+    public async Task<T> WatchAsync<T>(Task<T> step)
+    {
+        await WatchAsync((Task)step);
+        return await step;
+    }
+
+    public async Task WatchAsync(Task step)
+    {
+        try
+        {
+            await step;
+        }
+        catch (StageException held) when (held.IsHeldBySlot)
+        {
+            var told = await ApplyAsync();
+            if (told.Count == 0) throw;
+
+            throw With(held, string.Concat(told.Select(line => $"{Environment.NewLine}{line}")));
+        }
+    }
+
+    /// <returns>Why the logins were not applied, or null if they were.</returns>
+    private async Task<string?> TryLoginsAsync()
+    {
+        try
+        {
+            await declarations.ApplyLoginsAsync(cluster, GuardAsync, run.Progress, run.Cancellation);
+            return null;
+        }
+        catch (Exception failure) when (failure is StageException or ElasticsearchException or TransientPortException)
+        {
+            return failure.Message;
+        }
+
+        Task GuardAsync() => removals.RequireForLoginsAsync(cluster, run.Cancellation);
+    }
+
+    private static StageException With(StageException held, string lines) => held is RollEndedException { Report: var report }
+        ? new RollEndedException(report with { Reason = report.Reason + lines }) { Evidence = held.Evidence }
+        : new StageException(held.Message + lines, held.Remedy, held) { Evidence = held.Evidence };
+
+    /// <returns>What was applied and what was not, in sentences. It is empty when the folder has nothing new.</returns>
+    private async Task<IReadOnlyList<string>> ApplyAsync()
+    {
+        try
+        {
+            if (!await cluster.HasFormedAsync(run.Cancellation) || await cluster.WhyAwayAsync(run.Cancellation) is not null) return [];
+
+            await removals.RequireForDefinitionsAsync(cluster, run.Cancellation);
+            return await declarations.ApplyBeforeTheRollAsync(cluster, run.Progress, run.Cancellation);
+        }
+        catch (Exception failure) when (failure is StageException or ElasticsearchException or TransientPortException)
+        {
+            return [$"{DeclarationsDeployer.Title} is not applied either: {failure.Message}"];
+        }
+    }
+}

@@ -1,0 +1,118 @@
+using Quorum.Cluster;
+using Quorum.Cluster.Deployments;
+using Quorum.Foundation;
+using Quorum.History;
+using Quorum.Infra;
+using Quorum.Kibana;
+using Quorum.Pipeline;
+using Quorum.Provisioning;
+using Quorum.Provisioning.Plan;
+using Quorum.Roll;
+using Quorum.Secrets;
+using Quorum.Settings;
+using Quorum.Stack.Engines;
+using Quorum.Stack.Graph;
+using Quorum.Verification;
+
+namespace Quorum.Deploy.Planning;
+
+/// <summary>Gathers the facts of a plan from the cluster, by the previews of the stages. It only reads.</summary>
+internal sealed class ClusterComparison(StageContext context, PlannedCheckout checkout)
+{
+    public async Task<PlanFacts> ReadAsync(CancellationToken cancellation)
+    {
+        await context.CheckAccountAsync(new Progress<StageProgress>(), cancellation);
+        var state = await context.Provisioning().ReadAsync(context.Settings, cancellation);
+        var present = StackSlots.ClusterOf(state.Graph);
+        var infra = await InfraAsync(state.Graph, present, cancellation);
+
+        var obstacles = new Obstacles();
+        var deployed = await context.LookAtDeployedAsync(cancellation);
+        obstacles.Ask(() => deployed.RequireNoNewerRelease(context.Settings));
+        var guard = new RemovalGuard(context, confirm: null) { Command = Advice.Deploy, IsPreview = true };
+        obstacles.Add(await guard.RefusalAsync(cancellation));
+        var update = new StackUpdate(context, new Progress<StageProgress>());
+        var stack = await obstacles.AskAsync(() => update.PlanAsync(cancellation));
+
+        var (tag, digest) = await checkout.Image.LookAsync(cancellation);
+        var image = digest is null
+            ? $"build and push {checkout.Image.Name(tag)}"
+            : $"nothing to build or push: {checkout.Image.Name(tag)} is in the registry";
+
+        var roll = await RollPreview.MakeAsync(context, checkout.Image, cancellation);
+        obstacles.Add(roll.Refusal);
+        await AskAboutTheNodesAsync(obstacles, roll.Cluster, cancellation);
+
+        var checklist = await context.Versions.ChecklistAsync(roll.Cluster, cancellation);
+        var running = await obstacles.AskAsync(() => context.Versions.RunningAsync(cancellation));
+        var declared = await checkout.Declarations.PlanAsync(roll.Cluster, cancellation, isNew: present is null, keepsImage: !roll.Rolls);
+        var ofDefinitions = declared.Changes && roll.Cluster is not null
+            ? await new Removals(context).OfDefinitionsAsync(roll.Cluster, cancellation)
+            : null;
+        var endings = await PlannedEndings.ReadAsync(context, roll.Cluster, cancellation);
+
+        return new(infra, image, infra.Render(DiffOf(infra, stack)), checklist + roll.Text, declared.Text)
+        {
+            Slots = present?.Slots ?? [],
+            Versions = roll.Held is null ? running ?? [] : [],
+            Restarts = roll.Restarts,
+            Rolls = roll.Rolls,
+            PushesImage = digest is null,
+            Stack = stack,
+
+            // The embedded AWS also saves a configuration that changes nothing, so its outputs are compared instead.
+            ChangesOutputs = context.Settings.Cloud == CloudKind.Aws ? stack?.ChangesState == true : infra.ChangesOutputs,
+            ChangesDeclared = declared.Changes,
+            Kibana = await ClusterKibana.PlanAsync(context, roll.Cluster, checkout.Image, cancellation),
+            Removals = [.. Removals.OfStack(state.Graph, context.Settings.Infra), .. ofDefinitions ?? []],
+            WayBack = await guard.WayBackAsync(cancellation),
+            Others = [.. endings.Effects(changesFolder: declared.Changes)],
+            Warnings = [.. new[] { roll.Held }.OfType<string>(), .. stack?.Warnings ?? [], .. endings.Warnings],
+            Refusal = obstacles.Refusal,
+        };
+    }
+
+    private async Task<InfraPlan> InfraAsync(ResourceGraph stack, InfraOutputs? present, CancellationToken cancellation)
+    {
+        var kept = await new LeavingSlots(context).KeepAsync(StackSlots.Of(stack), cancellation);
+        var infra = await InfraPlan.MakeAsync(KeptGroups.AddFromState(kept, stack), cancellation);
+        if (present is not null && kept.Infra.Kept.Leaving.Length > 0)
+            infra = infra with { Billed = await DrainedAsync(present) };
+        return await checkout.PricedAsync(infra, whyNotAsk: null, cancellation);
+    }
+
+    /// <summary>Asks what a deployment asks about the version and the security of the running nodes.</summary>
+    private async Task AskAboutTheNodesAsync(Obstacles obstacles, ProvisionedCluster? cluster, CancellationToken cancellation)
+    {
+        await obstacles.AskAsync(() => context.Versions.RequireAsync(cancellation));
+        if (cluster is null) return;
+
+        await obstacles.AskAsync(() => context.Versions.RequireDataAsync(cluster, ClusterUse.Smoke, cancellation));
+        if (await context.Store.ReadTlsAsync(cancellation) is not null) obstacles.Ask(checkout.RequireTlsToStay);
+    }
+
+    /// <summary>On an account only the stack knows what is there. Without it, everything would count as new.</summary>
+    /// <param name="stack">Null when its preview was refused.</param>
+    private string DiffOf(InfraPlan infra, StackPlan? stack)
+    {
+        if (context.Settings.Cloud != CloudKind.Aws) return infra.RenderDiff();
+        if (stack is null) return "What changes is not known, because the preview was refused.\n";
+        if (stack.Changes.Count == 0) return InfraPlan.NoChange;
+
+        var changes = stack.Changes.OrderBy(change => PlanTree.Rank(change.Type));
+        var lines = changes.Select(change => $"  {change.Change} {change.Type} {change.Name}\n");
+        return $"{StackUpdate.Describe(stack)}\n{string.Concat(lines)}";
+    }
+
+    /// <summary>Returns the graph as it is once the leaving slots are gone.</summary>
+    private async Task<ResourceGraph> DrainedAsync(InfraOutputs present)
+    {
+        var gone = new Released
+        {
+            Slots = [.. present.Slots.Select(slot => slot.Name)],
+            Allow = context.Settings.Provision.Allow,
+        };
+        var config = SlotKeeping.Keep(context.Settings.Infra, present, gone);
+        return ResourceGraph.Parse(await GraphExport.ExportAsync(config, context.Settings.Profile));
+    }
+}

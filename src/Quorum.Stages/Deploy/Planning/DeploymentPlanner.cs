@@ -1,0 +1,112 @@
+using Quorum.Foundation;
+using Quorum.History;
+using Quorum.Pipeline;
+using Quorum.Provisioning.Plan;
+using Quorum.Settings;
+using Quorum.Stack.Graph;
+using Quorum.Verification;
+
+namespace Quorum.Deploy.Planning;
+
+/// <summary>Makes the plan of a deployment, whatever the checkout is compared with. It only reads.</summary>
+internal sealed class DeploymentPlanner(StageContext context)
+{
+    private readonly PlannedCheckout _checkout = new(context);
+
+    private QuorumSettings Settings => context.Settings;
+
+    /// <param name="since">The file of an earlier plan to compare with. Null compares with the cluster.</param>
+    public async Task<DeploymentPlan> MakeAsync(string? since, CancellationToken cancellation)
+    {
+        var facts = await ReadAsync(since, cancellation);
+        var kept = await _checkout.KeepAsync(await _checkout.Image.TagAsync(cancellation), facts.Infra, cancellation);
+        var effects = EffectsOf(facts);
+        string[] goesBack = facts.WayBack is null ? [] : [$"This deployment {RemovalGuard.GoesBack} {facts.WayBack}."];
+        var ofTheProfile = GivenSettings.OfTheProfile(Settings).Concat(TierOverlap.Warnings(Settings.Infra.Slots));
+
+        // A refusal ends the guards, so a later one may still need a name.
+        var unused = facts is { Slots: not null, Refusal: null } ? Settings.Consent.Unused : [];
+        return new(_checkout.WithWarnings(facts.Image), facts.Resources, facts.Roll, facts.Infra.Mermaid, effects.Count > 0, kept)
+        {
+            Effects = effects,
+            Declared = facts.Declared,
+            Kibana = facts.Kibana,
+            Refusal = facts.Refusal,
+            Administrator = _checkout.ForAnAdministrator(facts.Stack?.Steps ?? []),
+            Warnings = [.. goesBack, .. facts.Warnings, .. ofTheProfile, .. unused],
+            Basis = facts.Basis,
+        };
+    }
+
+    private async Task<PlanFacts> ReadAsync(string? since, CancellationToken cancellation)
+    {
+        if (EarlierResult.OfPlan(Settings.Root, since) is { } earlier)
+        {
+            var comparison = new PlanComparison(Settings, _checkout, earlier);
+            return comparison.IsOfAnotherCluster
+                ? await UncomparedAsync("the earlier plan is of another cluster, which stays as it is", cancellation)
+                : await comparison.ReadAsync(cancellation);
+        }
+
+        return await WhyNoAccountAsync(cancellation) is { } why
+            ? await UncomparedAsync(why, cancellation)
+            : await new ClusterComparison(context, _checkout).ReadAsync(cancellation);
+    }
+
+    /// <summary>Returns the effects with the worst first, because a reviewer may read only the first line.</summary>
+    private List<PlanEffect> EffectsOf(PlanFacts facts)
+    {
+        if (facts.Slots is null)
+            return [new($"bring it to {Words.Count(Settings.Infra.Slots.Count, "slot")} on Elasticsearch {Settings.ElasticsearchVersion}")];
+
+        List<PlanEffect> ofNodes =
+        [
+            .. PlanEffect.OfVersion(facts.Versions, Settings.ElasticsearchVersion),
+            .. PlanEffect.OfSlots(facts.Slots, Settings.Infra.Slots, facts.Restarts),
+        ];
+
+        // Beside a change of the nodes, new outputs go without saying.
+        var ofStack = facts.Stack is null
+            ? [new("change the infrastructure")]
+            : PlanEffect.OfStack(facts.Stack.Steps, facts.ChangesOutputs && ofNodes is []);
+        List<PlanEffect> effects =
+        [
+            .. ofNodes,
+            .. PlanEffect.If(ofNodes is [] && facts.Rolls, "run the roll below"),
+            .. PlanEffect.If(ofNodes is [] && facts.PushesImage, "push a new image"),
+            .. ofStack,
+            .. PlanEffect.If(facts.ChangesDeclared, "change cluster/"),
+            .. PlanEffect.If(facts.Kibana is not null, "change Kibana"),
+            .. facts.Others,
+        ];
+        if (effects is []) return [];
+
+        return [.. PlanEffect.OfRemovals(facts.Removals), .. PlanEffect.If(facts.WayBack is not null, "go back"), .. effects];
+    }
+
+    /// <summary>Without anything to compare with, a plan still tells the resources and their cost.</summary>
+    private async Task<PlanFacts> UncomparedAsync(string why, CancellationToken cancellation)
+    {
+        var infra = await InfraPlan.MakeAsync(Settings, cancellation);
+        infra = await _checkout.PricedAsync(infra, "no account answers", cancellation);
+
+        var image = _checkout.Image.Name(await _checkout.Image.TagAsync(cancellation));
+        var declared = await _checkout.Declarations.PlanAsync(cluster: null, cancellation);
+        var obstacles = new Obstacles();
+        obstacles.Ask(context.Versions.RequireVersion);
+        return new(infra, image, infra.Render(), $"not known yet: {why}{Environment.NewLine}", declared.Text)
+        {
+            Refusal = obstacles.Refusal,
+            Warnings = _checkout.MissingPin is { } pin ? [$"Deploy needs a pin first: {pin}"] : [],
+            Basis = $"Compared with nothing, because {why.TrimEnd('.')}.",
+        };
+    }
+
+    private async Task<string?> WhyNoAccountAsync(CancellationToken cancellation)
+    {
+        if (Settings.Cloud != CloudKind.Aws) return null;
+
+        var facts = await VerifyReader.ReadCallerAsync(context.Aws, Settings, cancellation);
+        return facts.Caller.Value is null ? facts.Caller.Error : null;
+    }
+}

@@ -1,0 +1,20 @@
+using System.Text.Json;
+using Quorum.Running;
+using Quorum.Smoke;
+
+namespace Quorum.Pipeline;
+
+/// <summary>Reads the file of <c>--since</c>. Without a path there is no result; a wrong file is bad input.</summary>
+public static class EarlierResult
+{
+    public const string Parameter = ResultFile.Parameter;
+
+    public static KeptPlan? OfPlan(string root, string? path) => ResultFile.Read(
+        root,
+        path,
+        PlanJson.Default.KeptPlan,
+        "Plan",
+        plan => plan is { Tag: not null, Graph.ValueKind: JsonValueKind.Object or JsonValueKind.Array });
+
+    public static SmokeResult? OfSmoke(string root, string? path) => SmokeCommand.ReadResult(root, path);
+}

@@ -1,0 +1,49 @@
+using Quorum.Clients.Git;
+using Quorum.Foundation;
+using Quorum.Pipeline;
+using Quorum.Reporting;
+using Quorum.Running;
+
+namespace Quorum.Deploy.Planning;
+
+/// <summary>
+/// Prints what Deploy would do, keeps it in <c>artifacts/</c>, and adds it to the summary in Actions. It fails when
+/// Deploy would be refused.
+/// </summary>
+/// <param name="Since">
+/// The file of an earlier plan to compare with. Without it, the plan compares with the cluster.
+/// </param>
+internal sealed record PlanCommand(string Root, string? Since) : View
+{
+    public override void Check() => EarlierResult.OfPlan(Root, Since);
+
+    protected override async Task ShowAsync(CommandRun run)
+    {
+        var plan = await new DeploymentPlanner(run.Context).MakeAsync(Since, run.Cancellation);
+        var github = new GitHubActions(Environment.GetEnvironmentVariable, Console.Out, Redaction.Shared);
+        var text = new PlanText(plan, run.Settings.ClusterName + AtCommit(plan.Kept.Commit, github.IsActive));
+        run.Output.Say(text.ForTerminal());
+
+        run.Context.Artifacts.WriteJson("plan.json", plan.Kept, PlanJson.Default.KeptPlan);
+        var picture = run.Context.Artifacts.WriteText("topology.mmd", plan.Mermaid);
+
+        // The first line of a long plan has left the screen by now.
+        run.Output.Say($"{text.Headline}; topology as Mermaid in {Path.GetRelativePath(Root, picture)}");
+
+        if (github.IsActive) github.AppendSummary(text.ForSummary());
+        if (plan.Refusal is not null) throw plan.Refusal;
+
+        // This is no failure: the change may be right, and a check that stays red could never be merged.
+        if (plan.Administrator is not null)
+            github.Annotate(AnnotationLevel.Warning, plan.Administrator, $"{run.Settings.ClusterName} needs an administrator");
+    }
+
+    private string AtCommit(string? commit, bool isWorkflow)
+    {
+        if (commit is null) return "";
+
+        // A workflow puts folders of its own into the checkout.
+        var hasEdits = !isWorkflow && new Checkout(Root).IsDirty();
+        return $" at {Checkout.Short(commit)}{(hasEdits ? " with uncommitted changes" : "")}";
+    }
+}

@@ -1,0 +1,68 @@
+using System.Text;
+using Quorum.Foundation;
+using Quorum.Pipeline;
+
+namespace Quorum.Deploy.Planning;
+
+/// <summary>Writes a plan for a terminal and for a step summary. What a reviewer must know comes first.</summary>
+/// <param name="subject">The cluster and the commit.</param>
+internal sealed class PlanText(DeploymentPlan plan, string subject)
+{
+    public string Headline => $"{subject}: Deploy would {Verdict}";
+
+    private string Verdict => plan switch
+    {
+        { Refusal: not null } => "be refused",
+        { Effects: [] } => "change nothing",
+        { Administrator: null } => Effects,
+        _ => $"first need an administrator, then {Effects}",
+    };
+
+    private string Effects => Words.List(plan.Effects.Select(effect => effect.Brief));
+
+    /// <summary>The headline of a refused plan has no room for its effects, so they all get a line.</summary>
+    private IEnumerable<string> Lines =>
+        plan.Effects.SelectMany(effect => effect.Lines is [] && plan.Refusal is not null ? [effect.Brief] : effect.Lines);
+
+    /// <summary>An administrator is refused too, so a refused plan asks for none.</summary>
+    private IEnumerable<string> Warnings =>
+        plan is { Refusal: null, Administrator: { } needed } ? [needed, .. plan.Warnings] : plan.Warnings;
+
+    private IEnumerable<(string Title, string Text)> Sections
+    {
+        get
+        {
+            yield return ("Image", plan.Image);
+            yield return ("Infrastructure", plan.Infra);
+            yield return ("Roll", plan.Roll);
+            if (plan.Declared.Length > 0) yield return ("cluster/", plan.Declared);
+            if (plan.Kibana is not null) yield return ("Kibana", plan.Kibana);
+        }
+    }
+
+    public string ForTerminal()
+    {
+        var text = new StringBuilder($"{Headline}\n");
+        foreach (var line in Lines) text.Append($"  {line}\n");
+        foreach (var warning in Warnings) text.Append($"warning: {warning}\n");
+        if (plan.Basis is not null) text.Append($"{plan.Basis}\n");
+
+        foreach (var (title, section) in Sections)
+            text.Append($"\n{title}\n{new string('─', title.Length)}\n{section.TrimEnd()}\n");
+        return text.ToString();
+    }
+
+    public string ForSummary()
+    {
+        var mark = plan.Refusal is not null ? "❌ " : Warnings.Any() ? "⚠️ " : "";
+        var text = new StringBuilder($"## {mark}{Markdown.Inline(Headline)}\n\n");
+        foreach (var warning in Warnings) text.Append($"> [!WARNING]\n> {Markdown.Inline(warning)}\n\n");
+        foreach (var line in Lines) text.Append($"- {Markdown.Inline(line)}\n");
+        if (plan.Basis is not null) text.Append($"\n{Markdown.Inline(plan.Basis)}\n");
+
+        // The reasons of a refusal follow this text, and a long plan must not push them off the screen.
+        text.Append($"\n<details{(plan.Refusal is null ? " open" : "")}><summary>The whole plan</summary>\n\n");
+        foreach (var (title, section) in Sections) text.Append($"### {title}\n\n{Markdown.Block(section)}\n");
+        return text.Append($"{Markdown.Block(plan.Mermaid, "mermaid")}\n</details>\n\n").ToString();
+    }
+}

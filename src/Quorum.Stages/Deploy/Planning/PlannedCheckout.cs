@@ -1,0 +1,87 @@
+using System.Text.Json;
+using Quorum.Clients.Git;
+using Quorum.Clients.Pricing;
+using Quorum.Declarations.Deploying;
+using Quorum.Foundation;
+using Quorum.Images;
+using Quorum.Infra;
+using Quorum.Pipeline;
+using Quorum.Provisioning;
+using Quorum.Provisioning.Plan;
+using Quorum.Secrets;
+using Quorum.Settings;
+
+namespace Quorum.Deploy.Planning;
+
+/// <summary>What every plan knows of its checkout, whatever it is compared with.</summary>
+internal sealed class PlannedCheckout(StageContext context)
+{
+    public PlannedImage Image { get; } = new(context);
+
+    public ClusterDeclarations Declarations { get; } = new(context);
+
+    /// <summary>Why an account refuses the base images; null when they are pinned, and on the embedded AWS.</summary>
+    public StageException? MissingPin
+    {
+        get
+        {
+            var obstacles = new Obstacles();
+            var pins = BaseLock.Read(Settings.Root);
+            var needsPins = Settings.Cloud == CloudKind.Aws;
+            foreach (var image in new[] { Image, Image.Kibana }.OfType<PlannedImage>())
+                obstacles.Ask(() => pins.DigestOf(image.Settings.BaseImage, needsPins));
+            return obstacles.Refusal;
+        }
+    }
+
+    private QuorumSettings Settings => context.Settings;
+
+    /// <summary>Returns what a later plan is compared with.</summary>
+    public async Task<KeptPlan> KeepAsync(string tag, InfraPlan infra, CancellationToken cancellation) =>
+        new(tag, JsonElement.Parse(infra.Json), Declarations.Hashes)
+        {
+            Values = Declarations.Values,
+            KibanaTag = Image.Kibana is null ? null : await Image.Kibana.TagAsync(cancellation),
+            Release = QuorumRelease.Own,
+            Commit = new Checkout(Settings.Root).Head(),
+            Version = Settings.ElasticsearchVersion,
+            Security = Settings.Security,
+            Unpinned = MissingPin is null ? null : Settings.BaseImage,
+            Revisions = new SlotRevisions(Settings, infra.Graph, tag).Hashes,
+        };
+
+    public async Task<InfraPlan> PricedAsync(InfraPlan infra, string? whyNotAsk, CancellationToken cancellation)
+    {
+        var prices = await Prices.ForAsync(Settings, context.Clock, infra.Products, cancellation, whyNotAsk);
+        return infra with { Prices = prices };
+    }
+
+    /// <summary>Refuses settings that would take TLS from a cluster that has it.</summary>
+    public void RequireTlsToStay()
+    {
+        var isWanted = Settings.Security == "on";
+        SecurityChoice.Decide(new(isWanted, Settings.Cloud, HasMaterial: true, Formed: true, ImageHasSecurity: true));
+    }
+
+    public string WithWarnings(string image)
+    {
+        var warnings = Image.Source.Warnings.Concat(Image.Kibana?.Source.Warnings ?? []);
+        return image + string.Concat(warnings.Select(warning => $"\n  warning: {warning}"));
+    }
+
+    /// <summary>
+    /// Says which steps the deploy role would be refused. It is null when there are none, and for a cluster that only
+    /// people deploy.
+    /// </summary>
+    public string? ForAnAdministrator(IReadOnlyList<PlannedStep> steps)
+    {
+        const int shown = 8;
+        var byHand = DriftGuard.ByHand(steps).Select(step => step.Name).Order(StringComparer.Ordinal).ToList();
+        var hasDeployRole = Settings.Infra.GitHubRepository != "" || byHand.Contains(DriftGuard.DeployRole);
+        if (byHand.Count == 0 || !hasDeployRole) return null;
+
+        var command = Advice.ProvisionInfra.With("--profile", Settings.Profile);
+        return $"The deploy role may not change {Words.List(byHand, shown)}. No workflow can deploy this commit "
+            + $"until an administrator of the account has run this from it: {command}";
+    }
+}

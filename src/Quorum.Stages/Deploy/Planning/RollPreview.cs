@@ -1,0 +1,287 @@
+using Amazon.ECR.Model;
+using Quorum.Certificates;
+using Quorum.Clients.Aws;
+using Quorum.Cluster;
+using Quorum.Foundation;
+using Quorum.Images;
+using Quorum.Pipeline;
+using Quorum.Provisioning;
+using Quorum.Registry;
+using Quorum.Roll;
+using Quorum.Roll.Back;
+using Quorum.Rollout;
+using Quorum.Rollout.Reshaping;
+using Quorum.Rollout.Rules;
+using Quorum.Secrets;
+using Quorum.Stack;
+using Quorum.Stack.Graph;
+using Quorum.Status;
+
+namespace Quorum.Deploy.Planning;
+
+/// <summary>What RollService would do, step by step, or why that cannot be told yet.</summary>
+/// <param name="Refusal">Why the cluster cannot take the declared shape.</param>
+internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? Cluster, StageException? Refusal = null)
+{
+    public const string NoRollTakesIt = "No roll takes this step, even if it is allowed by name";
+
+    /// <summary>Stands for a digest that is known only after the push. A roll's order does not depend on it.</summary>
+    private const string UnknownDigest = "sha256:0000000000000000000000000000000000000000000000000000000000000000";
+
+    /// <summary>Stands for the name of a load balancer that is still to be made. A task only asks whether there is one.</summary>
+    private const string UnknownBalancer = "planned.invalid";
+
+    private const string ForTheRenewal = "to renew the certificates", ForTheRemoval = "to remove secure settings";
+
+    /// <summary>The running slots that get a new task.</summary>
+    public IReadOnlyList<SlotNote> Restarts { get; private init; } = [];
+
+    /// <summary>Says that a rollback stands, so that the nodes keep their configuration. It is null when none does.</summary>
+    public string? Held { get; private init; }
+
+    /// <summary>
+    /// Makes the preview. It only reads, as the smoke user, so that read-only rights are enough for a plan.
+    /// </summary>
+    public static async Task<RollPreview> MakeAsync(
+        StageContext context, PlannedImage build, CancellationToken cancellation)
+    {
+        var (tag, digest) = await build.LookAsync(cancellation);
+        var image = new PushedImage(await RepositoryUriAsync(context, cancellation), tag, digest ?? UnknownDigest);
+        ProvisionedCluster? cluster = null;
+        try
+        {
+            cluster = await context.FindClusterAsync(cancellation);
+            var preview = await OfClusterAsync(context, cluster, image, cancellation);
+            return await preview.WithSpotAsync(context, cluster, cancellation);
+        }
+        catch (StageException unknown) when (unknown is not WrongStackException)
+        {
+            return new($"not known yet: {unknown.Message}{Environment.NewLine}", true, cluster);
+        }
+    }
+
+    private async Task<RollPreview> WithSpotAsync(StageContext context, ProvisionedCluster cluster, CancellationToken cancellation)
+    {
+        var onSpot = await AwsFailures.Explain(
+            "The slots could not be checked for Spot instances", "autoscaling:DescribeAutoScalingGroups, ec2:DescribeInstances",
+            () => cluster.Spot.FindAsync(cancellation));
+        var movable = await new NewInstanceTypes(context, cluster).KeepingTheirTypeAsync(onSpot, cancellation);
+        if (movable.Count == 0) return this;
+
+        var names = movable.ConvertAll(slot => slot.Name);
+        var before = Rolls || Held is not null ? Text : "";
+        return this with
+        {
+            Text = $"{before}restart {Words.List(names)} on new instances, {SpotRoll.Reason}\n",
+            Rolls = true,
+            Restarts = [.. Restarts, .. SlotNote.Each(names, SpotRoll.Reason)],
+        };
+    }
+
+    private static async Task<RollPreview> HeldByAsync(
+        StandingRollback rollback, StageContext context, ProvisionedCluster cluster, CancellationToken cancellation)
+    {
+        var lives = await cluster.Certificates.ReadAsync(cancellation);
+        var renews = lives is { AreNodesDue: true };
+        var present = cluster.Infra.Slots.Select(slot => slot.Name).ToHashSet();
+        var changesSlots = !present.SetEquals(context.Settings.Infra.Slots.Select(slot => slot.Name));
+        var goingBack = await rollback.SlotsLeftAsync(cluster, cancellation);
+        var removed = await cluster.Site.RemovedSecureSettingsAsync(cancellation);
+
+        var lines = string.Concat((lives?.Planned(rolls: renews) ?? []).Prepend(rollback.Warning).Select(line => $"{line}\n"));
+        if (removed.Count > 0) lines += $"restart {Words.List(removed.Keys)} {ForTheRemoval}\n";
+
+        var rolls = rollback.IsUnfinished || renews || removed.Count > 0 || lives is { IsCaDue: true };
+        return new(lines, rolls, cluster, lives?.Refusal() ?? rollback.Refusal(changesSlots))
+        {
+            Restarts =
+            [
+                .. SlotNote.Each(goingBack, "to finish the rollback"),
+                .. SlotNote.Each(renews ? present : [], ForTheRenewal),
+                .. SlotNote.Each(removed.Keys, ForTheRemoval),
+            ],
+            Held = rollback.Warning,
+        };
+    }
+
+    private static async Task<RollPreview> OfClusterAsync(
+        StageContext context, ProvisionedCluster cluster, PushedImage image, CancellationToken cancellation)
+    {
+        if (await StandingRollback.AgainstCheckoutAsync(image.Tag, context, cancellation) is { } rollback)
+            return await HeldByAsync(rollback, context, cluster, cancellation);
+
+        var lives = await cluster.Certificates.ReadAsync(cancellation);
+        var (steps, refusal) = await new ShapeChange(context, cluster).PlanAsync(cancellation);
+        refusal ??= lives?.Refusal();
+
+        var roll = await RestartsAsync(context, cluster, image, steps, lives?.NextRenewal, cancellation);
+        var types = await new NewInstanceTypes(context, cluster).FindAsync(cancellation);
+        var getsCertificate = await SwitchesCertificateAsync(context, cancellation);
+        string[] certificate = getsCertificate ? ["give port 9200 another certificate, once the applications know its CA"] : [];
+        List<string> changes =
+        [
+            .. certificate,
+            .. LargerVolumes(context, cluster.Infra),
+            .. steps.Select(step => Describe(context, cluster.Infra, step)),
+            .. NewInstanceTypes.Describe(types),
+        ];
+
+        var text = Describe(roll, changes);
+        foreach (var line in lives?.Planned(rolls: roll is { NothingToDo: false }) ?? []) text += $"{line}\n";
+        if (types.Count == 0)
+        {
+            var oldInstances = await cluster.Site.OnOldInstancesAsync(cancellation);
+            if (oldInstances.Length > 0) text += $"{oldInstances}\n";
+        }
+
+        if (roll?.Refusal is { } unfit)
+            refusal ??= ShapeChange.Refusal("Nothing was changed, because a slot could not keep its shards", [unfit]);
+        refusal ??= AllowedInVain(context, roll);
+
+        var rolls = changes.Count > 0 || roll is { NothingToDo: false } || lives is { IsCaDue: true };
+        var why = image.Digest == UnknownDigest ? SlotNote.NewImage : SlotNote.NewDefinition;
+        if (lives is { AreNodesDue: true } && why == SlotNote.NewDefinition) why = ForTheRenewal;
+
+        if (roll is { NothingToDo: false } && await cluster.Site.ChangedSecureSettingsAsync(cancellation) is { Count: > 0 } secure)
+        {
+            var named = $"for the changed keystore: {Words.List(secure)}";
+            why = why == SlotNote.NewDefinition ? named : $"{why}, and {named}";
+        }
+
+        var rolled = roll?.Steps.Where(step => step.TakesDown || step.What == "repair").SelectMany(step => step.Slots) ?? [];
+        var withNewRoles = steps.Where(step => step.Kind == ReshapeKind.ChangeRoles).SelectMany(step => step.Slots);
+        var staying = StayingSlots(context, cluster.Infra, reshaped: []).Select(slot => slot.Name);
+        List<SlotNote> restarts =
+        [
+            .. SlotNote.Each(withNewRoles, SlotNote.NewRoles),
+            .. SlotNote.Each(types.Select(slot => slot.Name), SlotNote.NewInstance),
+            .. SlotNote.Each(rolled, why),
+            .. SlotNote.Each(getsCertificate ? staying : [], SlotNote.NewCertificate),
+        ];
+        return new(text, rolls, cluster, refusal) { Restarts = restarts };
+    }
+
+    /// <summary>A version that is allowed by name passes the first stages, but the roll's rule may still refuse it.</summary>
+    private static StageException? AllowedInVain(StageContext context, RollPlan? roll)
+    {
+        if (roll is null || context.Settings.AllowVersions.Count == 0) return null;
+
+        var path = roll.Steps.Select(step => step.Blocked).FirstOrDefault(rule => rule?.Name == AllRules.UpgradePath.Name);
+        return path is null ? null : ShapeChange.Refusal(NoRollTakesIt, [path]);
+    }
+
+    /// <summary>A plan may not read the team's certificate, so it sees only that the cluster gets one or loses it.</summary>
+    private static async Task<bool> SwitchesCertificateAsync(StageContext context, CancellationToken cancellation)
+    {
+        var wantsOwn = context.Settings.Infra.HttpsCertificate.Length > 0;
+        var tls = await context.Store.ReadTlsAsync(cancellation);
+        return tls is not null && wantsOwn != (tls.Https is not null);
+    }
+
+    private static string Describe(RollPlan? roll, List<string> changes)
+    {
+        if (changes.Count == 0) return $"{roll}";
+
+        var restarts = roll is { NothingToDo: false } ? $"{roll}" : "";
+        var numbered = changes.Select((change, index) => $"{index + 1,3}. {change}\n");
+        return $"{restarts}to the declared slots:\n{string.Concat(numbered)}";
+    }
+
+    /// <summary>Plans the roll of the slots that stay and keep their roles. Returns null when there are none.</summary>
+    private static async Task<RollPlan?> RestartsAsync(
+        StageContext context, ProvisionedCluster cluster, PushedImage image, IReadOnlyList<ReshapeStep> steps,
+        string? renewal, CancellationToken cancellation)
+    {
+        var reshaped = steps
+            .Where(step => step.Kind is not (ReshapeKind.EndDrain or ReshapeKind.ClearVotingExclusions))
+            .SelectMany(step => step.Slots)
+            .ToHashSet();
+        var staying = StayingSlots(context, cluster.Infra, reshaped);
+        if (staying.Count == 0) return null;
+
+        // Reshaped slots count for the zones that a revision names, but get no revision themselves.
+        var others = cluster.Infra.Slots
+            .Where(slot => reshaped.Contains(slot.Name))
+            .Select(slot => slot with { Leaving = true });
+        var balancer = cluster.Infra.LoadBalancerDnsName ?? UnknownBalancer;
+        var infra = cluster.Infra with
+        {
+            Slots = [.. staying, .. others],
+            MastersInParameters = true,
+            Snapshots = context.Settings.Infra.Snapshots,
+            LoadBalancerDnsName = context.Settings.Infra.LoadBalancer ? balancer : null,
+        };
+        var site = new ProvisionedCluster(context, infra).Site;
+        var goal = await site.GoalAsync(image, context.Settings.ElasticsearchVersion, register: false, cancellation, renewal);
+
+        var running = steps
+            .Where(step => step.Kind is ReshapeKind.Stop or ReshapeKind.ChangeRoles)
+            .SelectMany(step => step.Slots)
+            .ToList();
+        var members = goal.Slots.Concat(cluster.PresentGoal.Slots.Where(slot => running.Contains(slot.Name)));
+        var whole = DeclaredAttributes.Add(new(goal.ClusterName, members), context.Settings);
+        var seen = await cluster.ObserveAsync(whole, ClusterUse.Smoke, cancellation);
+
+        // As in a deployment, the marks of a reshaping do not stand in the roll's way.
+        var unmarked = seen with { Cluster = new Marks(seen.Cluster, whole).Hidden(running) };
+        return Planner.PlanRoll(unmarked, whole, RollPolicies.For(context.Settings));
+    }
+
+    /// <summary>Returns the slots that are not reshaped, as the settings declare them.</summary>
+    private static List<SlotOutputs> StayingSlots(StageContext context, InfraOutputs present, HashSet<string> reshaped)
+    {
+        var staying =
+            from now in present.Slots
+            join next in context.Settings.Infra.Slots on now.Name equals next.Name
+            where !reshaped.Contains(now.Name)
+            select now with
+            {
+                Leaving = false,
+                Roles = next.Roles,
+                InstanceType = next.InstanceType,
+                VolumeThroughput = next.VolumeThroughput,
+                HeapMiB = next.HeapMiB,
+                Attributes = next.Attributes,
+            };
+        return [.. staying];
+    }
+
+    private static IEnumerable<string> LargerVolumes(StageContext context, InfraOutputs present) =>
+        from now in present.Slots
+        join next in context.Settings.Infra.Slots on now.Name equals next.Name
+        where now.VolumeSize > 0 && next.VolumeSize > now.VolumeSize
+        group now.Name by next.VolumeSize into slots
+        select $"grow the volumes of {string.Join(", ", slots)} to {slots.Key} GiB, without a restart";
+
+    private static string Describe(StageContext context, InfraOutputs present, ReshapeStep step)
+    {
+        if (step.Estimate is var (seconds, rate))
+        {
+            var slots = present.Slots.Where(slot => step.Slots.Contains(slot.Name));
+            var slowest = slots.Select(slot => new SlotBandwidth(slot.InstanceType, slot.VolumeThroughput)).MinBy(slot => slot.MiB)!;
+            return $"{step.Text}; {slowest.Advise(seconds, rate)}";
+        }
+
+        if (step.Kind != ReshapeKind.Remove) return step.Text;
+
+        var deleted = step.Slots.Select(DriftGuard.VolumeOf).Where(context.Settings.Consent.Allows).ToList();
+        var volumes = deleted.Count > 0 ? $"delete {Words.List(deleted)}" : "keep the volumes";
+        return $"{step.Text}; {volumes}";
+    }
+
+    private static async Task<string> RepositoryUriAsync(StageContext context, CancellationToken cancellation)
+    {
+        var name = context.Settings.RepositoryName;
+        try
+        {
+            var answer = await context.Aws.Ecr.DescribeRepositoriesAsync(
+                new DescribeRepositoriesRequest { RepositoryNames = [name] },
+                cancellation);
+            return answer.Repositories[0].RepositoryUri;
+        }
+        catch (RepositoryNotFoundException)
+        {
+            return name;
+        }
+    }
+}

@@ -1,0 +1,139 @@
+using Quorum.Certificates;
+using Quorum.Clients.Aws;
+using Quorum.Cluster;
+using Quorum.Cluster.Deployments;
+using Quorum.Cluster.Slots;
+using Quorum.Foundation;
+using Quorum.History;
+using Quorum.Pipeline;
+using Quorum.Roll;
+using Quorum.Running;
+using Quorum.Secrets;
+using Quorum.Settings;
+using Quorum.Verification;
+
+namespace Quorum.Deploy;
+
+/// <summary>Applies <c>infra/</c>, then makes the certificates and passwords that the task definitions name.</summary>
+/// <param name="Confirm">The cluster's name. It allows removals from a checkout that is behind.</param>
+internal sealed record ProvisionInfraCommand(string? Confirm = null) : Command
+{
+    public override Effect Effect => Effect.ChangesStack;
+
+    public override string DeploysAs => Name;
+
+    public override async Task<StageOutcome> RunAsync(CommandRun run)
+    {
+        var context = run.Context;
+        var removals = new RemovalGuard(context, Confirm);
+        await removals.RequireForInfraAsync(run.Cancellation);
+        var restored = await new ParameterRepair(context, run.Progress).RunAsync(run.Cancellation);
+
+        var guard = new SlotGuard(context);
+        var update = new StackUpdate(context, run.Progress) { IsOfADeployment = true };
+        var result = await update.RunAsync(guard, new LeavingSlots(context).CheckAndKeepAsync, run.Cancellation);
+        await guard.DeleteServicesAsync(run.Cancellation);
+        await context.Deployed.NoteStackAsync(isDone: true, run.Cancellation);
+
+        var cluster = new ProvisionedCluster(context, result.Outputs);
+        var outcome = result.Outcome.With(await context.CheckAccountAsync(run.Progress, run.Cancellation));
+        if (restored.Count > 0) outcome = Changed(outcome, $"restored {Words.List(restored)}");
+        outcome = await SecureAsync(run, cluster, outcome);
+        outcome = await ChooseHttpsAsync(run, cluster, outcome);
+        outcome = await ForgetDeadInstancesAsync(run, outcome);
+        outcome = await new SlotsWithoutInstance(context, result.Outputs).WarnAsync(outcome, run.Cancellation);
+        await SlotGuard.LiftExclusionAsync(cluster, guard.Gone, run.Cancellation);
+
+        run.Results.Infra = new(cluster, result.Changes);
+
+        var leaving = result.Outputs.Slots.Count(slot => slot.Leaving);
+        if (leaving == 0) return outcome;
+        var summary = $"{outcome.Summary}; {Words.Count(leaving, "slot")} left for RollService to drain";
+        return outcome with { Summary = summary };
+    }
+
+    public override async Task<StageOutcome> PreviewAsync(CommandRun run)
+    {
+        var (outcome, changes) = await new StackUpdate(run.Context, run.Progress).PreviewAsync(run.Cancellation);
+        await new RemovalGuard(run.Context, Confirm) { IsPreview = true }.RequireForInfraAsync(run.Cancellation);
+        run.Results.Keep(changes);
+        return outcome;
+    }
+
+    private static async Task<StageOutcome> SecureAsync(
+        CommandRun run, ProvisionedCluster cluster, StageOutcome outcome)
+    {
+        var choice = await ChooseSecurityAsync(run, cluster);
+        run.Progress.Report(new("security", choice.On ? "on" : "off", Detail: choice.Why));
+        outcome = outcome.With("security", choice.Why);
+        if (!choice.On) return outcome;
+
+        var material = cluster.Secrets.Material;
+        var made = await material.EnsureAsync(run.Cancellation);
+        outcome = outcome.With("secrets made", $"{made.Count}");
+        if (made.Count > 0)
+        {
+            var folders = $"{cluster.Infra.ParameterPath} and /quorum-ca/{cluster.Infra.ClusterName}";
+            run.Progress.Report(new("security", "made", Detail: $"{made.Count} parameters below {folders}"));
+            if (outcome.Result == StageResult.Unchanged) outcome = outcome with { Result = StageResult.Changed };
+        }
+
+        await cluster.Renewal(run.Progress).CorrectDatesAsync(run.Cancellation);
+
+        var missing = await material.MissingNameAsync(run.Cancellation);
+        if (missing is null) return outcome;
+        return outcome.Advising(
+            $"Clients that check the name {missing} refuse the certificates; {Advice.RotateSecrets} renews them");
+    }
+
+    private static async Task<SecurityChoice> ChooseSecurityAsync(CommandRun run, ProvisionedCluster cluster)
+    {
+        var settings = run.Settings;
+        var isImageWithoutSecurity = settings.LocalRuntime == "containers"
+            && settings.BaseImage.StartsWith(QuorumSettings.TestImages, StringComparison.Ordinal);
+        var hasMaterial = await cluster.Secrets.Material.StateAsync(run.Cancellation) is not null;
+        var hasFormed = await cluster.HasFormedAsync(run.Cancellation);
+
+        var isWanted = settings.Security == "on";
+        return SecurityChoice.Decide(new(isWanted, settings.Cloud, hasMaterial, hasFormed, !isImageWithoutSecurity));
+    }
+
+    private static async Task<StageOutcome> ChooseHttpsAsync(
+        CommandRun run, ProvisionedCluster cluster, StageOutcome outcome)
+    {
+        var source = run.Settings.Infra.HttpsCertificate;
+        var hasTls = await cluster.Secrets.Material.StateAsync(run.Cancellation) is not null;
+        if (!hasTls && source.Length == 0) return outcome;
+        if (!hasTls) return outcome.With(StageOutcome.Warning, "httpsCertificate is ignored: the cluster has no TLS");
+
+        var choice = new HttpsChoice(cluster.Secrets.Store, cluster.Secrets.Names, cluster.Infra, run.Context.Clock);
+        var change = await choice.ApplyAsync(source, run.Settings.ClientsRestarted, run.Cancellation);
+        var which = source.Length == 0 ? "of the cluster" : $"in {source}";
+        const string waits = "port 9200 keeps its certificate: running applications may not know the next one's CA";
+        return change switch
+        {
+            HttpsChange.Switched => Changed(outcome, $"port 9200 gets the certificate {which}"),
+            HttpsChange.WaitsForClients => outcome
+                .With(StageOutcome.Warning, waits)
+                .Advising($"restart the applications, then {Advice.Deploy.With("--clients-restarted")}"),
+            _ => outcome,
+        };
+    }
+
+    // Dead instances do not disturb a roll, so a role without the right to deregister them goes on.
+    private static Task<StageOutcome> ForgetDeadInstancesAsync(CommandRun run, StageOutcome outcome)
+    {
+        const string warning = "dead instances may still be registered with ECS";
+        return AwsFailures.OrElse(
+            refused => outcome.With(StageOutcome.Warning, $"{warning}: {refused.Message}"), ForgetAsync);
+
+        async Task<StageOutcome> ForgetAsync()
+        {
+            var dead = await new SilentInstances(run.Context).DeregisterDeadAsync(run.Cancellation);
+            return dead is [] ? outcome : Changed(outcome, $"deregistered {Words.List(dead)}");
+        }
+    }
+
+    private static StageOutcome Changed(StageOutcome outcome, string what) =>
+        outcome with { Result = StageResult.Changed, Summary = $"{outcome.Summary}; {what}" };
+}

@@ -1,0 +1,128 @@
+using Quorum.Cluster;
+using Quorum.Foundation;
+using Quorum.Images;
+using Quorum.Images.Kibana;
+using Quorum.Local;
+using Quorum.Pipeline;
+using Quorum.Registry;
+using Quorum.Running;
+using Quorum.Settings;
+using Quorum.Stack;
+using Quorum.Verification;
+
+namespace Quorum.Deploy;
+
+/// <summary>
+/// Prepares the repository, pushes the image under its immutable tag, waits for the scan and attaches the SBOM. It
+/// holds the lock, because it decides which images the registry keeps for the cluster.
+/// </summary>
+internal sealed record PushToEcrCommand : Command
+{
+    private const string InRegistry = "the registry has this image";
+
+    public override Effect Effect => Effect.ChangesCluster;
+
+    public override string DeploysAs => Name;
+
+    /// <exception cref="StageException">The image was not pushed, or its scan forbids deploying it.</exception>
+    public override async Task<StageOutcome> RunAsync(CommandRun run)
+    {
+        var built = run.Results.Built ?? throw RunResults.Skipped(Advice.To("BuildImage"));
+        var stack = await run.Context.RefuseWrongStackAsync(run.Cancellation);
+        var upgrade = await run.Context.Versions.RequireAsync(run.Cancellation);
+        var account = await run.Context.CheckAccountAsync(run.Progress, run.Cancellation);
+        await run.Context.RequireFitAsync(stack, run.Progress, run.Cancellation);
+
+        var (outcome, image) = await EnsureAsync(run, run.Settings, built);
+        var kibana = built.Kibana is null ? null : await EnsureAsync(run, BaseLock.KibanaOf(run.Settings), built.Kibana);
+
+        run.Results.Pushed = image with { Kibana = kibana?.Value };
+        return outcome.With(account, upgrade).WithKibana(kibana?.Outcome);
+    }
+
+    public override async Task<StageOutcome> PreviewAsync(CommandRun run)
+    {
+        await run.Context.RefuseWrongStackAsync(run.Cancellation);
+        return await PreviewAsync(run, run.Image);
+    }
+
+    private async Task<StageOutcome> PreviewAsync(CommandRun run, PlannedImage planned)
+    {
+        if (await run.Context.IsLocalCloudDownAsync(run.Cancellation))
+            return StageOutcome.Planned(Name, $"would push what BuildImage builds: {LocalUpCommand.NotRunning}");
+
+        var (tag, digest) = await planned.LookAsync(run.Cancellation);
+        var outcome = digest is null
+            ? StageOutcome.Planned(Name, $"would push {planned.Name(tag)}", ("tag", tag))
+            : StageOutcome.Unchanged(Name, InRegistry, ("tag", tag), ("digest", digest));
+        var kibana = planned.Kibana is null ? null : await PreviewAsync(run, planned.Kibana);
+        return outcome.WithKibana(kibana);
+    }
+
+    private async Task<StageRun<PushedImage>> EnsureAsync(CommandRun run, QuorumSettings settings, BuiltImage built)
+    {
+        var ecr = run.Context.Aws.Ecr;
+        var repository = new EcrRepository(ecr, settings);
+        var (uri, changes) = await repository.EnsureAsync(run.Cancellation);
+        var done = new List<string>(changes);
+
+        var login = new RegistryLogin(ecr, run.Context.Clock);
+        using var registry = new OciRegistry(uri, login) { Changes = run.Context.Aws.Changes };
+        var existing = await repository.ImageAsync(built.Tag, run.Cancellation);
+        var image = existing ?? await new ImageUpload(run, built, uri, repository, registry, login).RunAsync(done);
+        var digest = image.ImageDigest;
+
+        var retention = new ImageRetention(ecr, settings.RepositoryName) { Cluster = settings.ClusterName };
+        if (await retention.KeepAsync(image, built.Tag, run.Cancellation))
+            done.Add("protected from ECR's lifecycle policy");
+
+        var scan = await ScanAsync(run, settings, built, justPushed: existing is null);
+
+        var sbom = Sbom.Create(settings, built, uri, digest);
+        var sbomFile = await SaveSbomAsync(settings, sbom, run.Cancellation);
+        if (await Sbom.AttachAsync(registry, digest, sbom, run.Cancellation)) done.Add("SBOM attached");
+
+        var released = await retention.ReleaseAsync(digest, run.Context.DeployedImages.DigestsAsync, run.Cancellation);
+        if (released.Count > 0) done.Add($"{released.Count} images no longer kept");
+
+        var pushed = new PushedImage(uri, built.Tag, digest);
+        (string, string)[] facts =
+            [("image", pushed.ByDigest), ("tag", built.Tag), ("digest", digest), ("scan", scan), ("sbom", sbomFile)];
+        var outcome = done.Count == 0
+            ? StageOutcome.Unchanged(Name, InRegistry, facts)
+            : StageOutcome.Changed(Name, string.Join("; ", done), facts);
+        return new(outcome, pushed);
+    }
+
+    /// <returns>The file's path from the repository's root.</returns>
+    private static async Task<string> SaveSbomAsync(
+        QuorumSettings settings, byte[] sbom, CancellationToken cancellation)
+    {
+        var name = settings.AreOfKibana ? $"{settings.Product}-{Sbom.FileName}" : Sbom.FileName;
+        var file = Path.Combine(Directory.CreateDirectory(settings.ArtifactsFolder).FullName, name);
+        await File.WriteAllBytesAsync(file, sbom, cancellation);
+        return Path.GetRelativePath(settings.Root, file);
+    }
+
+    // ECR scans the image of each platform, and not the index over them.
+    private static async Task<string> ScanAsync(
+        CommandRun run, QuorumSettings settings, BuiltImage built, bool justPushed)
+    {
+        var repository = new EcrRepository(run.Context.Aws.Ecr, settings);
+        var exceptions = ScanException.Read(settings.ImageFolder);
+        var gate = new ScanGate(run.Context.Aws.Ecr, run.Context.Clock, exceptions) { Product = settings.Product };
+
+        var results = new List<string>();
+        foreach (var part in built.Parts)
+        {
+            var image = await repository.ImageAsync(part.Tag, run.Cancellation);
+            if (image is null) continue;
+
+            var found = await gate.RequireAsync(
+                settings.RepositoryName, image.ImageDigest, justPushed, run.Progress, run.Cancellation);
+            results.Add(built.Parts.Count == 1 ? found : $"{part.Platform}: {found}");
+        }
+
+        return string.Join("; ", results);
+    }
+}

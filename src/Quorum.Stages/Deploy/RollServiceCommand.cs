@@ -1,0 +1,293 @@
+using Quorum.Certificates;
+using Quorum.Clients.Aws;
+using Quorum.Clients.Internet;
+using Quorum.Cluster;
+using Quorum.Cluster.Deployments;
+using Quorum.Cluster.Slots;
+using Quorum.Declarations.Deploying;
+using Quorum.Deploy.Planning;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.History;
+using Quorum.Images;
+using Quorum.Images.Kibana;
+using Quorum.Kibana;
+using Quorum.Local;
+using Quorum.Pipeline;
+using Quorum.Registry;
+using Quorum.Roll;
+using Quorum.Roll.Back;
+using Quorum.Rollout;
+using Quorum.Running;
+using Quorum.Running.Unfinished;
+using Quorum.Secrets;
+using Quorum.Settings;
+using Quorum.Smoke;
+using Quorum.Snapshots;
+using Quorum.Status;
+using Quorum.Verification;
+
+namespace Quorum.Deploy;
+
+/// <summary>
+/// Brings the cluster to the image and the declared slots, under a write proof. A second run goes on where the first
+/// one stopped.
+/// </summary>
+/// <param name="Confirm">The cluster's name. It allows removals from a checkout that is behind.</param>
+internal sealed record RollServiceCommand(string? Confirm = null) : Command
+{
+    public override Effect Effect => Effect.ChangesCluster;
+
+    public override string DeploysAs => Name;
+
+    /// <summary>A deployment that still has the rejected configuration finishes the rollback. Any other drops it.</summary>
+    public override async Task<Meeting> MeetAsync(CommandRun run, WorkRecord earlier)
+    {
+        if (earlier.Command == Advice.Rollback.Target)
+        {
+            var tag = await run.Image.TagAsync(run.Cancellation);
+            if (await StandingRollback.AgainstCheckoutAsync(tag, run.Context, run.Cancellation) is not null) return Meeting.Resumes;
+        }
+
+        return await base.MeetAsync(run, earlier);
+    }
+
+    public override async Task<StageOutcome> RunAsync(CommandRun run)
+    {
+        var cluster = await run.ClusterAsync();
+        var image = run.Results.Pushed ?? throw RunResults.Skipped(Advice.To("PushToEcr"));
+        var declarations = new ClusterDeclarations(run.Context);
+        var users = new OwnUsers(cluster, run.Progress);
+        var certificates = cluster.Renewal(run.Progress);
+        var removals = new RemovalGuard(run.Context, Confirm) { SkipsTheStack = run.Results.Infra is null };
+        var held = new HeldRoll(run, cluster, declarations, removals);
+
+        // Refuse what can be known before a slot is touched.
+        await run.Context.Versions.RequireAsync(run.Cancellation);
+        await removals.RequireAsync(run.Cancellation);
+        var wayBack = await removals.WayBackAsync(run.Cancellation);
+        await certificates.RequireNoneExpiredAsync(run.Cancellation, areDatesCorrected: run.Results.Infra is not null);
+        var conditions = await RequireConditionsAsync(run, cluster, image);
+        await held.WatchAsync(cluster.Status.RequireOwnDataAsync(run.Cancellation));
+        await PrepareClusterAsync(run, cluster, users, declarations);
+        var data = await run.Context.Versions.RequireDataAsync(cluster, ClusterUse.Deploy, run.Cancellation);
+
+        await held.ApplyLoginsAsync();
+
+        // Save the data before an upgrade, and roll.
+        var content = PartContent.OfNodes(image.Tag, cluster.Infra.Slots);
+        var rollback = StandingRollback.Against(content, await run.Context.Deployed.ReadAsync(run.Cancellation), run.Context);
+        var snapshot = rollback is null ? await new UpgradeSnapshot(run.Context, cluster).TakeAsync(run.Progress, run.Cancellation) : [];
+        var renewed = await certificates.RenewWhatIsDueAsync(run.Settings.ClientsRestarted, run.Cancellation);
+        var rolling = rollback is null ? RollAsync(run, cluster, image, content) : HoldAsync(run, cluster, rollback);
+        var (outcome, rolled) = await held.WatchAsync(rolling);
+        outcome = renewed.AddTo(outcome);
+
+        // A new cluster gets its users and its snapshots only now.
+        await users.TryAsync(run.Cancellation);
+        outcome = outcome.With([conditions, .. snapshot, .. await SetUpSnapshotsAsync(run, cluster)]);
+        if (data is not null) outcome = outcome.With("Data before the upgrade", data);
+
+        // The rest follows the nodes.
+        outcome = await AfterRollAsync(rolled, users.RequireAsync(outcome, run.Cancellation));
+        outcome = await AfterRollAsync(rolled, ApplyDeclarationsAsync(outcome));
+        var after = await RemoveLeavingSlotsAsync(run, cluster);
+        (outcome, rolled) = await LeaveSpotAsync(run, after, outcome, rolled);
+        outcome = await AfterRollAsync(rolled, DeployKibanaAsync(run, after, image, outcome));
+        outcome = await AfterRollAsync(rolled, new KeystoreCleanup(after).FinishAsync(outcome, run.Cancellation));
+        outcome = await AdviseAsync(run, after, outcome);
+
+        run.Results.Keep(new ReshapedCluster(after));
+        run.Results.Keep(rolled with { After = after });
+        return GoingBack(outcome, wayBack);
+
+        async Task<StageOutcome> ApplyDeclarationsAsync(StageOutcome soFar)
+        {
+            await removals.RequireForDefinitionsAsync(cluster, run.Cancellation);
+            return await declarations.ApplyAsync(cluster, soFar, run.Progress, run.Cancellation);
+        }
+    }
+
+    private static async Task<List<KeyValuePair<string, string>>> SetUpSnapshotsAsync(CommandRun run, ProvisionedCluster cluster)
+    {
+        var facts = new List<KeyValuePair<string, string>>();
+        foreach (var snapshots in await cluster.RepositoriesAsync(ClusterUse.Deploy, run.Cancellation))
+        {
+            var setUp = new RepositorySetUp(snapshots, run.Context.Clock, isLocal: run.Settings.Cloud == CloudKind.Local);
+            facts.Add(await setUp.RunAsync(run.Progress, run.Cancellation));
+        }
+
+        var bucket = await BackupCheck.ReadAsync(run.Context.Aws, run.Settings, cluster.Infra, run.Cancellation);
+        if (bucket.Error is { } unsafeBucket) facts.Add(new(StageOutcome.Warning, $"{unsafeBucket}; see {Advice.Verify}"));
+        return facts;
+    }
+
+    public override async Task<StageOutcome> PreviewAsync(CommandRun run)
+    {
+        var context = run.Context;
+        var declarations = new ClusterDeclarations(context);
+        if (await context.IsLocalCloudDownAsync(run.Cancellation))
+            return StageOutcome.Planned(
+                Name, $"would roll what does not run its revision: {LocalUpCommand.NotRunning}");
+
+        var (text, rolls, cluster, refusal) = await RollPreview.MakeAsync(context, run.Image, run.Cancellation);
+        if (refusal is not null) throw refusal;
+        if (cluster is not null) await context.Versions.RequireDataAsync(cluster, ClusterUse.Smoke, run.Cancellation);
+
+        var (declared, changes) = await declarations.PlanAsync(cluster, run.Cancellation);
+        if (declared.Length > 0) text = $"{text.TrimEnd()}\ncluster/:\n{declared}";
+
+        var kibana = await ClusterKibana.PlanAsync(context, cluster, run.Image, run.Cancellation);
+        if (kibana is not null) text = $"{text.TrimEnd()}\nKibana: {kibana}";
+
+        var outcome = rolls || changes || kibana is not null
+            ? StageOutcome.Planned(Name, text.TrimEnd())
+            : StageOutcome.Unchanged(Name, text.TrimEnd());
+        var removals = new RemovalGuard(context, Confirm) { IsPreview = true };
+        return GoingBack(outcome, await removals.WayBackAsync(run.Cancellation));
+    }
+
+    private static StageOutcome GoingBack(StageOutcome outcome, string? wayBack)
+    {
+        if (wayBack is null) return outcome;
+
+        var summary = $"{RemovalGuard.GoesBack} {wayBack}; {outcome.Summary}";
+        return (outcome with { Summary = summary }).With(RemovalGuard.GoesBack, wayBack);
+    }
+
+    /// <summary>Checks what the slots' tasks need, with the rights of the task execution role.</summary>
+    private static async Task<KeyValuePair<string, string>> RequireConditionsAsync(
+        CommandRun run, ProvisionedCluster cluster, PushedImage image)
+    {
+        var skipped = RollPolicies.For(run.Settings).SkipRules;
+        if (cluster.ThroughSsm && !skipped.Contains("bastion"))
+        {
+            var isNew = !await cluster.HasFormedAsync(run.Cancellation);
+            await cluster.Connections.Bastion.AwaitAsync(isNew, run.Progress, run.Cancellation);
+        }
+
+        using var downloads = new HttpClient(Wire.Through(CaBundle.Handler()));
+        var reader = new VerifyReader(run.Context.Aws, run.Settings, cluster.Infra, downloads, run.Context.Clock);
+        var facts = await reader.ReadForARollAsync(image.ByDigest, run.Cancellation);
+        return Preflight.Require(facts, Preflight.BeforeTheRoll, skipped, run.Progress);
+    }
+
+    /// <summary>A cluster that does not answer is not prepared, because the roll may be what mends it.</summary>
+    private static async Task PrepareClusterAsync(
+        CommandRun run, ProvisionedCluster cluster, OwnUsers users, ClusterDeclarations declarations)
+    {
+        var whyAway = await cluster.WhyAwayAsync(run.Cancellation);
+        if (whyAway is not null)
+        {
+            run.Progress.Report(new("cluster", $"does not answer: {whyAway}"));
+            return;
+        }
+
+        await users.EnsureBeforeRollAsync(run.Cancellation);
+        if (cluster.Kibana is { } kibana) await kibana.RequireWayAsync(run.Cancellation);
+        await declarations.RequireAsync(cluster, run.Cancellation);
+    }
+
+    private async Task<StageRun<RolledCluster>> HoldAsync(CommandRun run, ProvisionedCluster cluster, StandingRollback rollback)
+    {
+        var rolled = await rollback.RollAsync(run, cluster, Name);
+        if (await run.Context.DeployedImages.SingleAsync(run.Cancellation) is var (image, version)) run.Results.Held = new(image, version);
+        return rolled;
+    }
+
+    /// <param name="content">What the roll brings to the nodes, for the record.</param>
+    private async Task<StageRun<RolledCluster>> RollAsync(CommandRun run, ProvisionedCluster cluster, PushedImage image, string content)
+    {
+        await run.Context.Deployed.NoteTriedAsync(content, run.Cancellation);
+        var rolled = await RollAsync(run, cluster, image);
+
+        var record = await cluster.Site.Store.ReadRecordAsync(cluster.PresentGoal, run.Cancellation);
+        await run.Context.Deployed.NoteNodesAsync(content, record?.RollId, run.Cancellation);
+        return rolled;
+    }
+
+    private async Task<StageRun<RolledCluster>> RollAsync(CommandRun run, ProvisionedCluster cluster, PushedImage image)
+    {
+        var roll = new ProvedRoll(run.Context, cluster);
+        var types = new NewInstanceTypes(run.Context, cluster);
+        var moving = await types.FindAsync(run.Cancellation);
+        if (await types.AreAllAsync(moving, image, run.Cancellation))
+            return await roll.RunAsync(Name, await MoveAsync(), RollPolicies.For(run.Settings), run.Progress, run.Cancellation);
+
+        var goal = await cluster.Site.GoalAsync(image, run.Settings.ElasticsearchVersion, register: true, run.Cancellation);
+        var shape = new ShapeChange(run.Context, cluster).To(goal);
+        return await roll.ReshapeAsync(Name, shape, AfterwardsAsync(), run.Progress, run.Cancellation);
+
+        async IAsyncEnumerable<Goal> AfterwardsAsync()
+        {
+            if (moving.Count > 0) yield return await MoveAsync();
+        }
+
+        Task<Goal> MoveAsync()
+        {
+            foreach (var move in NewInstanceTypes.Describe(moving)) run.Progress.Report(new("reshape", move));
+
+            return types.GoalAsync(moving, image, run.Cancellation);
+        }
+    }
+
+    private static async Task<ProvisionedCluster> RemoveLeavingSlotsAsync(CommandRun run, ProvisionedCluster cluster)
+    {
+        if (!LeavingSlots.AreIn(cluster.Infra)) return cluster;
+
+        return await new LeavingSlots(run.Context).RemoveAsync(cluster, run.Progress, run.Cancellation);
+    }
+
+    /// <summary>This follows the deployment's own roll, which may be what makes the cluster healthy enough for it.</summary>
+    private async Task<StageRun<RolledCluster>> LeaveSpotAsync(
+        CommandRun run, ProvisionedCluster cluster, StageOutcome outcome, RolledCluster rolled)
+    {
+        var onSpot = await AwsFailures.OrElse<List<SpotSlot>?>(_ => null, async () => await cluster.Spot.FindAsync(run.Cancellation));
+        if (onSpot is []) return new(outcome, rolled);
+
+        var movable = await new NewInstanceTypes(run.Context, cluster).KeepingTheirTypeAsync(onSpot ?? [], run.Cancellation);
+        if (movable.Count < onSpot?.Count)
+            outcome = outcome.Advising("a slot cannot leave Spot while a rollback holds back its new instance type; revert that type");
+        if (movable.Count > 0)
+        {
+            (var moved, rolled) = await new SpotRoll(run, cluster).RunAsync(Name, movable);
+            var before = outcome.Result == StageResult.Changed ? $"{outcome.Summary}; " : "";
+            outcome = outcome.With([.. moved.Facts.Except(outcome.Facts)]);
+            outcome = outcome with { Result = StageResult.Changed, Summary = $"{before}Spot {moved.Summary}" };
+        }
+
+        return new(await cluster.Spot.WarnAsync(outcome, run.Cancellation), rolled);
+    }
+
+    private static async Task<StageOutcome> DeployKibanaAsync(
+        CommandRun run, ProvisionedCluster cluster, PushedImage image, StageOutcome outcome)
+    {
+        var kibana = cluster.Kibana;
+        if (kibana is null || image.Kibana is null) return outcome;
+        if (run.Results.Held is { } held && held.Version != run.Settings.ElasticsearchVersion) return outcome;
+
+        var task = KibanaTask.Of(image.Kibana.ByDigest, run.Settings);
+        return outcome.WithKibana(await kibana.DeployAsync(task, run.Progress, run.Cancellation));
+    }
+
+    private static async Task<StageOutcome> AdviseAsync(
+        CommandRun run, ProvisionedCluster cluster, StageOutcome outcome)
+    {
+        var oldInstances = await cluster.Site.OnOldInstancesAsync(run.Cancellation);
+        var keptVolumes = LeavingSlots.HowToDeleteVolumes(cluster.Infra);
+        return outcome.Advising(oldInstances).Advising(keptVolumes);
+    }
+
+    /// <summary>Marks a failure as one after the roll, so that the smoke test still runs.</summary>
+    private static async Task<StageOutcome> AfterRollAsync(RolledCluster rolled, Task<StageOutcome> step)
+    {
+        try
+        {
+            return await step;
+        }
+        catch (Exception failure) when (failure is StageException or ElasticsearchException)
+        {
+            throw new AfterRollException(failure) { Evidence = rolled };
+        }
+    }
+}

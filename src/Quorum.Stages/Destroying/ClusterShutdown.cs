@@ -1,0 +1,86 @@
+using Amazon.ECS;
+using Amazon.ECS.Model;
+using Quorum.Cluster.Slots;
+using Quorum.Foundation;
+using Quorum.Pipeline;
+using Quorum.Rollout;
+using Task = System.Threading.Tasks.Task;
+
+namespace Quorum.Destroying;
+
+/// <summary>
+/// Empties the ECS cluster, because ECS deletes no cluster that has services. Pulumi does not know the services: the
+/// roll makes them.
+/// </summary>
+internal sealed class ClusterShutdown(StageContext context)
+{
+    /// <summary>A node may take its whole stop timeout.</summary>
+    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(10);
+
+    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
+
+    private string ClusterName => context.Settings.EcsClusterName;
+
+    public async Task RunAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
+    {
+        var services = await context.EcsCluster.ServicesAsync(cancellation);
+        foreach (var service in services)
+        {
+            progress.Report(new(service.ServiceName, "stopping"));
+            await SlotGuard.DeleteServiceAsync(context, service.ServiceName, cancellation);
+        }
+
+        await new SilentInstances(context).DeregisterAllAsync(cancellation);
+        await WaitForTasksAsync(cancellation);
+        await WaitForServicesAsync([.. services.Select(service => service.ServiceName)], cancellation);
+    }
+
+    private async Task WaitForTasksAsync(CancellationToken cancellation)
+    {
+        List<Amazon.ECS.Model.Task> left = [];
+        var wait = new Wait("the slots' tasks to stop", Limit, Pause, context.Clock);
+        if (await wait.UntilAsync(HaveStoppedAsync, cancellation)) return;
+
+        var groups = Words.List(left.Select(task => task.Group));
+        throw new StageException(
+            $"{Words.Count(left.Count, "task")} of {ClusterName} did not stop "
+                + $"within {Limit.TotalMinutes:0} minutes: {groups}",
+            "look at their instances' agents, then run it again: it continues where it stopped");
+
+        async Task<bool> HaveStoppedAsync()
+        {
+            left = await LiveTasksAsync(cancellation);
+            return left.Count == 0;
+        }
+    }
+
+    /// <summary>A deleted service drains for a while after its last task has stopped, and keeps the cluster.</summary>
+    private async Task WaitForServicesAsync(IReadOnlyList<string> services, CancellationToken cancellation)
+    {
+        var wait = new Wait("ECS to remove the services", Limit, Pause, context.Clock);
+        if (await wait.UntilAsync(AreInactiveAsync, cancellation)) return;
+
+        var failure = $"ECS did not remove the services of {ClusterName} within {Limit.TotalMinutes:0} minutes.";
+        throw new StageException(failure, Advice.Again);
+
+        async Task<bool> AreInactiveAsync()
+        {
+            var known = await context.EcsCluster.ServicesAsync(services, cancellation);
+            return known.All(service => service.Status == "INACTIVE");
+        }
+    }
+
+    private async Task<List<Amazon.ECS.Model.Task>> LiveTasksAsync(CancellationToken cancellation)
+    {
+        try
+        {
+            var tasks = await context.EcsCluster.TasksAsync(
+                [DesiredStatus.RUNNING, DesiredStatus.STOPPED], cancellation);
+            return [.. tasks.Where(task => task.LastStatus != DesiredStatus.STOPPED.Value)];
+        }
+        catch (RefusedPortException e) when (e.InnerException is ClusterNotFoundException)
+        {
+            return [];
+        }
+    }
+}

@@ -1,0 +1,141 @@
+using Quorum.Clients.Aws;
+using Quorum.Clients.Changes;
+using Quorum.Cluster;
+using Quorum.Cluster.Deployments;
+using Quorum.Foundation;
+using Quorum.Images;
+using Quorum.Pipeline;
+using Quorum.Provisioning;
+using Quorum.Rollout;
+using Quorum.Running;
+using Quorum.Running.Unfinished;
+using Quorum.Stack;
+using Quorum.Stack.Company;
+using Quorum.Stack.Graph;
+using Quorum.Status;
+using Task = System.Threading.Tasks.Task;
+
+namespace Quorum.Destroying;
+
+/// <summary>Asks, stops the cluster, and deletes the infrastructure except for what holds data.</summary>
+/// <param name="DeleteData">Data volumes, the snapshot bucket or keys to delete as well, joined by +.</param>
+/// <param name="Confirm">The cluster's name, where nobody can be asked for it.</param>
+internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
+{
+    public override Effect Effect => Effect.ChangesStack;
+
+    public override bool TakesAllow => true;
+
+    private string[] Named => DeleteData?.Split('+', StringSplitOptions.RemoveEmptyEntries) ?? [];
+
+    /// <exception cref="StageException">If it was not confirmed, nothing was deleted.</exception>
+    public override async Task<StageOutcome> RunAsync(CommandRun run)
+    {
+        var context = run.Context;
+        var settings = await context.StackSettingsAsync(run.Cancellation);
+        var access = new StackAccess(context.Clock, Handler: null, context.StackClients);
+        using var stack = await ClusterStack.OpenAsync(access, settings, writes: true, run.Progress, run.Cancellation);
+        await stack.RepairAsync(run.Cancellation);
+
+        var teardown = new Teardown(stack, Named, run.Progress) { AreNamesChecked = run.Work.Resumed?.Is(Finish) == true };
+        if (teardown.WithoutAStack is { } nothing) return nothing;
+
+        var plan = await teardown.PlanAsync(run.Cancellation);
+        await RequireOneShapeAsync(context, stack.State.Graph, plan, run.Cancellation);
+
+        stack.Log.TellPlan(Teardown.StepsOf(stack.State.Graph, plan), "will");
+        await NameForeignThingsAsync(run, stack.State.Graph);
+        if (!IsConfirmed(plan, run.Settings.ClusterName, run.Output))
+        {
+            throw new StageException("Nothing was deleted: the cluster's name was not given.", run.Settings.Consent.Confirming);
+        }
+
+        // The engine uses no client of ours, so the work is recorded here.
+        await run.Work.BeforeAsync(Change.Prepares);
+        await teardown.PrepareAsync(plan, run.Cancellation);
+        try
+        {
+            await run.Work.BeforeAsync(Change.Lasts);
+            await context.Deployed.NoteVolumesAsync(await context.DeployedImages.VersionsAsync(run.Cancellation), run.Cancellation);
+            await new ClusterShutdown(context).RunAsync(run.Progress, run.Cancellation);
+            await teardown.EmptyBucketsAsync(plan, run.Cancellation);
+
+            if (plan.EndsTheCluster) await run.Work.AimAsync(Overlaps.DeletingTheData);
+            var outcome = await teardown.RunAsync(plan, run.Cancellation);
+
+            // The records go last, because the volumes may be used again until they are gone.
+            if (plan.EndsTheCluster) await context.Store.ForgetRecordsAsync(run.Cancellation);
+            await run.Work.ForgetAsync();
+            return outcome;
+        }
+        catch (Exception e) when (e is TransientPortException or RefusedPortException)
+        {
+            const string rights =
+                "ecs:DeleteService, ecs:DeregisterContainerInstance, ecs:Describe*, ecs:List*, ssm:DeleteParameter";
+            throw new StageException(
+                $"The cluster could not be taken down: {e.Message}", AwsFailures.WayOut(e, rights), e);
+        }
+    }
+
+    public override async Task<StageOutcome> PreviewAsync(CommandRun run)
+    {
+        var context = run.Context;
+        var stage = new DestroyStage(context.Clock) { Clients = context.StackClients };
+        var (plan, stack, unread) = await stage.PreviewAsync(run.Settings, Named, run.Cancellation);
+        if (stack is not null) new StackLog(run.Progress).TellPlan(Teardown.StepsOf(stack, plan), "would");
+        if (stack is not null && !await context.IsLocalCloudDownAsync(run.Cancellation))
+        {
+            Teardown.RequireRights(await context.StackSettingsAsync(run.Cancellation), stack, plan);
+            await RequireOneShapeAsync(context, stack, plan, run.Cancellation);
+            await NameForeignThingsAsync(run, stack);
+        }
+
+        var summary = $"would delete {plan.Deleted.Count} resources of {run.Settings.ClusterName} and keep {plan.KeptNames.Count}";
+        var outcome = StageOutcome.Planned(DestroyStage.Name, summary, ("kept", Words.List(plan.KeptNames)));
+        return unread is null ? outcome : outcome.With(StageOutcome.Warning, $"this goes by the settings, not by the stack: {unread}");
+    }
+
+    /// <summary>
+    /// Shows what would be deleted, and asks for the cluster's name unless <c>--confirm</c> gives it.
+    /// </summary>
+    public virtual bool IsConfirmed(DestroyPlan plan, string clusterName, IOutput output)
+    {
+        var kept = Words.List(plan.KeptNames, none: "nothing");
+        output.Say($"{plan.Deleted.Count} resources of {clusterName} will be deleted. Kept: {kept}.");
+
+        var given = Confirm ?? output.Ask($"Type {clusterName} to confirm: ");
+        return given == clusterName;
+    }
+
+    private static async Task NameForeignThingsAsync(CommandRun run, ResourceGraph stack)
+    {
+        var aws = run.Context.Aws;
+        var things = await new ForeignThings(aws.Ecs, aws.Signed, run.Settings.Infra, stack, run.Cancellation).FindAsync();
+        if (things.Count > 0) run.Output.Say("Quorum did not make these, and they go with the cluster:");
+        foreach (var thing in things) run.Output.Say($"  {thing}");
+
+        await new NetworkGuests(aws.Ec2, stack).RequireNoneAsync(run.Settings.Consent, run.Cancellation);
+    }
+
+    /// <summary>
+    /// Refuses while the cluster is being reshaped. A later Deploy starts only the declared slots with their declared
+    /// roles, so those must have all votes and copies.
+    /// </summary>
+    private static async Task RequireOneShapeAsync(
+        StageContext context, ResourceGraph stack, DestroyPlan plan, CancellationToken cancellation)
+    {
+        if (plan.EndsTheCluster || StackSlots.ClusterOf(stack) is not { } present) return;
+
+        var services = await AwsFailures.Explain(
+            "The slots' services could not be read",
+            "ecs:Describe*, ecs:List*",
+            () => context.EcsCluster.ServicesAsync(cancellation));
+        if (services.Count == 0) return;
+
+        var slots = present.Slots.Concat(present.KeptVolumes);
+        var volumes = string.Join('+', slots.Select(slot => DriftGuard.VolumeOf(slot.Name)));
+        await new ShapeChange(context, new(context, present)).RequireFinishedAsync(
+            cancellation,
+            $"{ShapeChange.FinishIt}\nif none of the data is needed any more, add --delete-data {volumes}");
+    }
+}

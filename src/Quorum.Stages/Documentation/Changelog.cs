@@ -1,0 +1,57 @@
+using System.Text.RegularExpressions;
+
+namespace Quorum.Documentation;
+
+/// <summary>Quorum's changelog. It travels in the packages, because a team's repository lacks the file.</summary>
+internal sealed partial class Changelog(string text)
+{
+    public const string FileName = "CHANGELOG.md";
+
+    /// <summary>An earlier release's step may deploy today's code, so what that code needs must be done before all of them.</summary>
+    private static readonly string[] StepsHeadings = ["### Do this first", "### Do this once after the update"];
+
+    public static Changelog Packaged
+    {
+        get
+        {
+            using var reader = new StreamReader(typeof(Changelog).Assembly.GetManifestResourceStream(FileName)!);
+            return new(reader.ReadToEnd());
+        }
+    }
+
+    public string Text => text;
+
+    /// <summary>Returns what a team must do for the releases after one and up to another, in the order in which to do it.</summary>
+    public IEnumerable<string> Steps(Version after, Version upTo) =>
+        StepsHeadings.SelectMany(heading => StepsUnder(heading, after, upTo));
+
+    private IEnumerable<string> StepsUnder(string heading, Version after, Version upTo) =>
+        from section in text.ReplaceLineEndings("\n").Split("\n## ")
+        let release = ReleaseOf(section)
+        where release > after && release <= upTo
+        orderby release
+        from step in StepsIn(section, heading)
+        select $"for {release}: {step}";
+
+    private static Version? ReleaseOf(string section) =>
+        Version.TryParse(section.Split(' ', '\n')[0], out var release) ? release : null;
+
+    private static IEnumerable<string> StepsIn(string section, string heading)
+    {
+        var steps = section.Split(heading).ElementAtOrDefault(1)?.Split("\n### ")[0] ?? "";
+        return Step().Matches(steps).Select(step => Plain(step.Groups["text"].Value));
+    }
+
+    private static string Plain(string markdown) =>
+        Link().Replace(Spaces().Replace(markdown, " "), "${text}").Replace("`", "", StringComparison.Ordinal);
+
+    // An indented line continues the step before it.
+    [GeneratedRegex(@"(?m)^\d+\. (?<text>.+(\n +.+)*)")]
+    private static partial Regex Step();
+
+    [GeneratedRegex(@"\[(?<text>[^\]]+)\]\([^)]+\)")]
+    private static partial Regex Link();
+
+    [GeneratedRegex(@"\s+")]
+    private static partial Regex Spaces();
+}

@@ -1,0 +1,141 @@
+using System.Reflection;
+using Quorum.Foundation;
+using Quorum.Settings;
+
+namespace Quorum.Documentation;
+
+/// <summary>The command <c>Docs</c>: Quorum's documentation for a repository that has only the package.</summary>
+public sealed class Manual(IEnumerable<ManualPage> pages)
+{
+    public const string Command = "./build.sh Docs";
+
+    private const string Folder = "docs/";
+
+    private const string FirstPage = "concepts";
+
+    /// <summary>A page's last section may have this heading. It names targets that a team's build lacks.</summary>
+    private const string OwnSection = "## In Quorum's own repository";
+
+    private const string OwnPageNote = "This page is about Quorum's own repository. Its commands run only there.";
+
+    /// <summary>Maps the released names of merged or renamed pages to the pages that have their text.</summary>
+    private static readonly Dictionary<string, string> FormerNames = new()
+    {
+        ["applications"] = "access",
+        ["first-year"] = "access",
+        ["class-b-failure"] = "failed-upgrade",
+        ["mutation"] = "testing",
+        ["mutation-results"] = "testing",
+        ["speed"] = "benchmarks",
+    };
+
+    /// <summary>Pages about working on Quorum. A team can read them, but they are not in its list.</summary>
+    private static readonly string[] OwnPages =
+    [
+        "architecture", "real-node-results", "rehearsal", "rehearsal-checks", "testing",
+        "reshaping-checks", "roll-comparison",
+    ];
+
+    public IReadOnlyList<ManualPage> Pages { get; } = [.. pages.OrderBy(page => page.Name, StringComparer.Ordinal)];
+
+    /// <summary>True in a repository that has only the packages.</summary>
+    internal bool IsForTeam { get; init; }
+
+    internal IEnumerable<ManualPage> Listed => Pages.Where(page => !IsForTeam || !OwnPages.Contains(page.Name));
+
+    /// <summary>
+    /// Reads the package's pages. In Quorum's own repository it reads them from disk, so that an edit shows without a
+    /// compile.
+    /// </summary>
+    public static Manual Of(string root, Assembly package)
+    {
+        var changelog = new ManualPage(Changelog.FileName, Changelog.Packaged.Text);
+        var folder = Path.Combine(root, Folder);
+        var isOwnRepository = Directory.Exists(folder) && Directory.Exists(Path.Combine(root, "src", "Quorum.Build"));
+        if (isOwnRepository)
+        {
+            var files = Directory.EnumerateFiles(folder, "*.md", SearchOption.AllDirectories);
+            var onDisk = files.Select(file => new ManualPage(Path.GetRelativePath(root, file), File.ReadAllText(file)));
+            return new([.. onDisk, changelog]);
+        }
+
+        var names = package.GetManifestResourceNames().Where(name => name.StartsWith(Folder, StringComparison.Ordinal));
+        return new([.. names.Select(name => ReadEmbedded(package, name)), changelog]) { IsForTeam = true };
+    }
+
+    /// <param name="name">A page's name or path; without one, the pages are listed.</param>
+    /// <exception cref="StageException">There is no such page.</exception>
+    public string Show(string? name, int width)
+    {
+        if (string.IsNullOrEmpty(name)) return List();
+
+        var page = Find(name);
+        return new TerminalMarkdown(width, link => Follow(page, link)).Render(TextOf(page));
+    }
+
+    private static ManualPage ReadEmbedded(Assembly package, string name)
+    {
+        using var reader = new StreamReader(package.GetManifestResourceStream(name)!);
+        return new ManualPage(name, reader.ReadToEnd());
+    }
+
+    private string TextOf(ManualPage page)
+    {
+        if (!IsForTeam) return page.Text;
+        if (Listed.Contains(page)) return page.Text.Split(OwnSection)[0];
+
+        var endOfTitle = page.Text.IndexOf('\n');
+        return page.Text.Insert(endOfTitle, $"\n\n{OwnPageNote}");
+    }
+
+    private ManualPage Find(string typed)
+    {
+        var name = ManualPage.NameOf(typed);
+        var found = Pages.FirstOrDefault(page => page.Name == name);
+        if (found is not null) return found;
+        if (FormerNames.TryGetValue(name, out var present)) return Find(present);
+
+        var suggestions = string.Concat(SimilarNames(name).Select(similar => $"{Command} {similar}\n"));
+        throw new StageException($"There is no page named '{typed}'.", $"{suggestions}all pages: {Command}");
+    }
+
+    private IEnumerable<string> SimilarNames(string name)
+    {
+        var containing = Listed
+            .Where(page => $"{page.Name} {page.Title}".Contains(name, StringComparison.OrdinalIgnoreCase))
+            .Select(page => page.Name)
+            .OrderByDescending(similar => similar.StartsWith(name, StringComparison.Ordinal));
+        var closest = TypedText.Closest(name, Listed.Select(page => page.Name));
+        return containing.Union(closest);
+    }
+
+    private string List()
+    {
+        var column = Listed.Max(page => page.Name.Length);
+        var folders = Listed
+            .GroupBy(page => Path.GetDirectoryName(page.File))
+            .OrderBy(folder => folder.Key, StringComparer.Ordinal)
+            .Select(folder => string.Concat(folder.Select(Line)));
+
+        return $"Read a page with: {Command} NAME\n"
+            + $"New here? Start with: {Command} {FirstPage}\n\n"
+            + string.Join('\n', folders);
+
+        string Line(ManualPage page) => $"  {page.Name.PadRight(column)}  {page.Title}\n";
+    }
+
+    /// <returns>How to reach the link's target from a terminal, or null if it is on the same page.</returns>
+    private string? Follow(ManualPage from, string link)
+    {
+        var isAbsolute = link.Contains(':', StringComparison.Ordinal);
+        if (isAbsolute) return link;
+
+        var withoutAnchor = link.Split('#')[0];
+        var target = new Uri(new Uri($"file:///{from.File}"), withoutAnchor);
+        var file = target.AbsolutePath[1..].TrimEnd('/');
+        if (file == from.File) return null;
+
+        var to = Pages.FirstOrDefault(page => page.File == file || page.File == $"{file}/README.md");
+        return to is null ? $"{file} in Quorum's source" : $"{Command} {to.Name}";
+    }
+}

@@ -1,0 +1,120 @@
+using Markdig;
+using Markdig.Extensions.Tables;
+using Markdig.Syntax;
+using Markdig.Syntax.Inlines;
+
+namespace Quorum.Documentation;
+
+/// <summary>Lays Markdown out as plain text. Code is never broken across lines, so that it can be copied.</summary>
+/// <param name="follow">Returns what to print for a link's address, or null to print nothing.</param>
+internal sealed class TerminalMarkdown(int columns, Func<string, string?> follow)
+{
+    private const int WidestToRead = 100;
+    private const char Unbreakable = '\u00a0';
+    private const string Gap = "  ", Indent = "    ";
+
+    private static readonly MarkdownPipeline Syntax = new MarkdownPipelineBuilder().UsePipeTables().Build();
+
+    public string Render(string markdown)
+    {
+        var document = Markdown.Parse(markdown, Syntax);
+        var lines = Lines(document, Math.Min(columns, WidestToRead));
+        return string.Concat(lines.Select(line => line.Replace(Unbreakable, ' ').TrimEnd() + "\n"));
+    }
+
+    private IEnumerable<string> Lines(Block block, int width) => block switch
+    {
+        HeadingBlock heading => Underlined([.. Wrap(Text(heading.Inline), width)], heading.Level == 1 ? '═' : '─'),
+        ParagraphBlock paragraph => Wrap(Text(paragraph.Inline), width),
+        FencedCodeBlock { Info: "mermaid" } picture => Wrap(Description(picture), width),
+        CodeBlock code => code.Lines.ToString().Split('\n').Select(line => Indent + line),
+        Table table => Rows([.. table.Cast<TableRow>().Select(Cells)], width),
+        ListBlock list => list.Cast<ListItemBlock>().SelectMany(item => Item(item, list.IsOrdered, width)),
+        ContainerBlock blocks => Spaced(blocks.Select(each => Lines(each, width))),
+        _ => [],
+    };
+
+    private string Text(Inline? inline) => inline switch
+    {
+        LiteralInline literal => literal.Content.ToString(),
+        CodeInline code => $"`{code.Content.Replace(' ', Unbreakable)}`",
+        LinkInline { Url: { } url } link when follow(url) is { } way =>
+            $"{string.Concat(link.Select(Text))} ({way.Replace(' ', Unbreakable)})",
+        AutolinkInline link => link.Url,
+        HtmlEntityInline entity => entity.Transcoded.ToString(),
+        HtmlInline html => html.Tag == "<br>" ? " " : html.Tag,
+        DelimiterInline delimiter => delimiter.ToLiteral() + string.Concat(delimiter.Select(Text)),
+        ContainerInline parts => string.Concat(parts.Select(Text)),
+        _ => " ",
+    };
+
+    /// <summary>Returns the text that a diagram has for screen readers, because its source is hard to read.</summary>
+    private static string Description(FencedCodeBlock picture)
+    {
+        var parts = picture.Lines.ToString().Split("accDescr:");
+        return parts is [_, var rest] ? $"In the picture: {rest.Split('\n')[0]}" : "";
+    }
+
+    private string[] Cells(TableRow row) => [.. row.Cast<TableCell>().Select(Cell)];
+
+    private string Cell(TableCell cell) =>
+        string.Concat(cell.OfType<LeafBlock>().Select(leaf => Text(leaf.Inline))).Trim();
+
+    private IEnumerable<string> Item(ListItemBlock item, bool isOrdered, int width)
+    {
+        var mark = isOrdered ? $"{item.Order}. " : "• ";
+        var indent = new string(' ', mark.Length);
+        return Lines(item, width - mark.Length).Select((line, index) => (index == 0 ? mark : indent) + line);
+    }
+
+    /// <summary>Lays a table out in columns if they fit. Otherwise each row becomes a paragraph.</summary>
+    private static IEnumerable<string> Rows(string[][] rows, int width)
+    {
+        var header = rows[0];
+        var widths = header.Select((_, column) => WidthOf(column)).ToArray();
+        var lines = rows.Select(InColumns).ToArray();
+        if (lines[0].Length <= width) return [.. Underlined([lines[0]], '─'), .. lines[1..]];
+
+        return Spaced(rows.Skip(1).Select(row => RowAsParagraph(row, header, width)));
+
+        int WidthOf(int column) => rows.Max(row => row.ElementAtOrDefault(column)?.Length ?? 0);
+
+        string InColumns(string[] row) => string.Join(Gap, row.Zip(widths, (cell, size) => cell.PadRight(size)));
+    }
+
+    private static IEnumerable<string> RowAsParagraph(string[] row, string[] header, int width)
+    {
+        foreach (var (column, (text, title)) in row.Zip(header).Index())
+        {
+            var labelled = text.Length == 0 || title.Length == 0 ? text : $"{title}: {text}";
+            var firstIndent = column == 0 ? "" : Gap;
+            foreach (var (index, line) in Wrap(labelled, width - Indent.Length).Index())
+                yield return (index == 0 ? firstIndent : Indent) + line;
+        }
+    }
+
+    private static string[] Underlined(string[] lines, char with)
+    {
+        var length = lines.Select(line => line.Length).DefaultIfEmpty(0).Max();
+        return [.. lines, new string(with, length)];
+    }
+
+    /// <summary>Joins the parts that have lines, with a blank line between them.</summary>
+    private static IEnumerable<string> Spaced(IEnumerable<IEnumerable<string>> parts) => parts
+        .Select(part => part.ToList())
+        .Where(part => part.Count > 0)
+        .SelectMany(part => part.Prepend(""))
+        .Skip(1);
+
+    private static List<string> Wrap(string text, int width)
+    {
+        var lines = new List<string>();
+        foreach (var word in text.Split(' ', StringSplitOptions.RemoveEmptyEntries))
+        {
+            if (lines is [.., var last] && last.Length + word.Length < width) lines[^1] = $"{last} {word}";
+            else lines.Add(word);
+        }
+
+        return lines;
+    }
+}

@@ -1,0 +1,123 @@
+using Quorum.Cluster;
+using Quorum.Cluster.Deployments;
+using Quorum.Foundation;
+using Quorum.Pipeline;
+using Quorum.Rollout;
+using Quorum.Running;
+using Quorum.Secrets;
+using Quorum.Settings;
+
+namespace Quorum.Drills;
+
+/// <summary>Breaks one thing on purpose, under load, and proves that the cluster recovers without a loss.</summary>
+/// <param name="DrillSlot">The slot, or the zone for a zone drill. Null lets the drill choose.</param>
+internal sealed record DrillCommand(string? DrillKind, string? DrillSlot, bool WriteProbe) : Command
+{
+    public override Effect Effect => Effect.ChangesCluster;
+
+    public override bool StopsNodes => true;
+
+    public override string Example => "--drill-kind node";
+
+    public override void Check() => ReadKind();
+
+    /// <summary>
+    /// A drill that fails has mended its damage. The damage of an interrupted one is mended here, in case this run
+    /// failed before it could. If that fails too, the record stays.
+    /// </summary>
+    public override async Task<bool> LeavesWorkAsync(CommandRun run, Exception failure)
+    {
+        var struck = run.Work.Resumed?.Goal?.Split(' ') ?? [];
+        await new Strikes(run.Context.Aws.Ec2, run.Settings).MendAsync(ReadKind(), struck);
+        return false;
+    }
+
+    /// <exception cref="StageException">The drill has failed, or it was refused and nothing was done.</exception>
+    public override async Task<StageOutcome> RunAsync(CommandRun run)
+    {
+        var kind = ReadKind();
+        var cluster = await run.AnnounceDeployedClusterAsync();
+        var strikes = new Strikes(run.Context.Aws.Ec2, run.Settings)
+        {
+            RequireLock = run.Context.Lock.RequireTermAsync,
+        };
+        strikes.Require(kind);
+
+        var struck = run.Work.Resumed?.Goal?.Split(' ');
+        var slots = struck ?? await ChooseSlotsAsync(kind, cluster, run.Cancellation);
+        await run.Work.AimAsync(string.Join(' ', slots));
+
+        var client = await cluster.ClientAsync(ClusterUse.Deploy, run.Cancellation);
+        var nodeCount = cluster.PresentGoal.Slots.Length;
+        var exercise = new DrillExercise(client, strikes, kind, slots, nodeCount, run.Context.Clock, run.Progress)
+        {
+            Outages = cluster.Connections.Outages,
+        };
+        if (struck is not null)
+        {
+            await exercise.EndAsync(run.Cancellation);
+            return StageOutcome
+                .Changed(Name, $"ended the interrupted drill on {Words.List(slots)}; the cluster is green")
+                .With(StageOutcome.Warning, "that drill has proved nothing; the next run begins a new one");
+        }
+
+        var result = await exercise.RunAsync(run.Cancellation);
+
+        run.Context.Artifacts.WriteText($"drill-{result.Kind}.json", result.ToJson() + "\n");
+        run.Results.Keep(result);
+        return StageOutcome.Changed(
+            Name,
+            $"{result}",
+            ("Struck", Words.List(result.Slots)),
+            ("Seen", result.Noticed),
+            ("Green after", Durations.Text(TimeSpan.FromSeconds(result.SecondsToGreen))),
+            ("Longest write gap", $"{result.Proof.WorstWrite}"),
+            ("Longest read gap", $"{result.Proof.WorstRead}"));
+    }
+
+    public override Task<StageOutcome> PreviewAsync(CommandRun run) => Task.FromResult(Preview(run.Settings));
+
+    public StageOutcome Preview(QuorumSettings settings)
+    {
+        var slot = DrillSlot ?? "a slot or zone that the drill chooses";
+        var target = $"{slot} of {settings.ClusterName} ({ReadKind().Name()})";
+        var summary = $"would begin a write proof, break {target} and wait until it is green again";
+        return StageOutcome.Planned(Name, summary);
+    }
+
+    /// <exception cref="InputException">The kind is unknown, or the settings do not let a drill write.</exception>
+    private DrillKind ReadKind()
+    {
+        var kind = DrillKind ?? "";
+        if (!DrillKinds.Names.Contains(kind))
+            throw new InputException([TypedText.OneOf(nameof(DrillKind), kind, DrillKinds.Names)]);
+
+        const string right = "expected true: a drill writes to an index of its own, to prove that nothing is lost";
+        if (!WriteProbe) throw new InputException([new(nameof(WriteProbe), "false", right)]);
+
+        return Enum.Parse<DrillKind>(kind, ignoreCase: true);
+    }
+
+    /// <summary>Returns the slots to strike. It refuses a strike that the cluster would not survive.</summary>
+    private async Task<string[]> ChooseSlotsAsync(DrillKind kind, ProvisionedCluster cluster, CancellationToken cancellation)
+    {
+        var goal = cluster.PresentGoal;
+        var seen = await StartingCopies.AwaitAsync(cluster, now => now.Cluster.Health == HealthStatus.Green, cancellation);
+        var struck = DrillTarget.Choose(kind, DrillSlot, seen, goal) ?? throw NoSuchSlot(kind, goal);
+        var problems = DrillTarget.Problems(seen, goal, struck);
+        if (problems.Count == 0) return goal.Names(struck).Split(", ");
+
+        var lines = string.Concat(problems.Select(problem => $"{Environment.NewLine}  {problem}"));
+        throw new StageException(
+            $"The cluster would not survive the {kind.Name()} drill on {goal.Names(struck)}, "
+                + $"so nothing was done:{lines}",
+            $"repair it first ({Advice.Status} shows what is missing), or choose another slot with --drill-slot");
+    }
+
+    private StageException NoSuchSlot(DrillKind kind, Goal goal)
+    {
+        var orZone = kind is Drills.DrillKind.Zone ? " or zone" : "";
+        var names = Words.List(goal.Slots.Select(slot => slot.Name));
+        return new($"DrillSlot = {DrillSlot}: there is no such slot{orZone}.", $"one of {names}");
+    }
+}

@@ -1,0 +1,177 @@
+using Quorum.Clients.Access;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Rollout;
+using Quorum.Smoke;
+
+namespace Quorum.Drills;
+
+/// <summary>Damages the cluster while the write proof runs, and waits until it has recovered.</summary>
+/// <param name="client">A client that knows all nodes.</param>
+/// <param name="slots">The slots to damage.</param>
+/// <param name="nodes">Number of nodes of the whole cluster.</param>
+internal sealed class DrillExercise(
+    ElasticsearchClient client, Strikes strikes, DrillKind kind, string[] slots, int nodes,
+    IClock clock, IProgress<StageProgress> progress)
+{
+    private const string FloodBlock = "index.blocks.read_only_allow_delete";
+
+    /// <summary>Longer than three follower checks of 10 s, after which the master removes a silent node.</summary>
+    private static readonly TimeSpan Hold = TimeSpan.FromSeconds(45);
+
+    /// <summary>Writes before the damage, so that there is something to lose, and after it.</summary>
+    private static readonly TimeSpan Before = TimeSpan.FromSeconds(3), After = TimeSpan.FromSeconds(2);
+
+    /// <summary>
+    /// Time for the effect to show: Elasticsearch checks disks every 30 s, ECS notices a lost instance within about a minute.
+    /// </summary>
+    private static readonly TimeSpan NoticeWithin = TimeSpan.FromMinutes(3);
+
+    private static readonly TimeSpan GreenWithin = TimeSpan.FromMinutes(15), Poll = TimeSpan.FromMilliseconds(250);
+
+    private readonly string _names = string.Join(", ", slots);
+
+    /// <inheritdoc cref="ProofOptions.Outages"/>
+    public TunnelOutages? Outages { get; init; }
+    private DateTimeOffset _struck;
+    private int _fewest = int.MaxValue;
+
+    /// <summary>The damage stays until it is mended.</summary>
+    private bool Lasts => kind is DrillKind.Pause or DrillKind.Cut or DrillKind.Disk;
+
+    /// <exception cref="StageException">
+    /// The drill had no effect, the cluster did not recover in time, or the write proof does not hold.
+    /// </exception>
+    public async Task<DrillResult> RunAsync(CancellationToken cancellation)
+    {
+        var steps = new ProofSteps(clock);
+        var told = steps.Watch(progress);
+        // Enough indices that every slot holds a copy: damaging a node without one proves little, and its full disk blocks nothing.
+        var load = new ProofOptions { Indices = Math.Max(2, nodes), Outages = Outages };
+        await using var proof = await WriterProof.StartAsync(client, load, clock, cancellation, steps);
+        var started = await StartedAsync(cancellation);
+        await clock.Delay(Before, cancellation);
+        told.Report(new(_names, $"{kind.Name()} drill: striking"));
+        var (noticed, held) = await StrikeAsync(started, told, cancellation);
+        var mended = clock.Now;
+        told.Report(new(_names, "waiting until all nodes are back and the cluster is green"));
+        await UntilWholeAsync(cancellation);
+        var toGreen = clock.Now - (Lasts ? mended : _struck);
+        await clock.Delay(After, cancellation);
+        told.Report(new("write proof", "reading every acknowledged document from every copy"));
+        var found = await proof.FinishAsync(cancellation);
+        var result = new DrillResult(
+            kind.Name(), slots, noticed, held.TotalSeconds, Math.Round(toGreen.TotalSeconds, 1), _fewest, found);
+        return found.Proved
+            ? result
+            : throw new StageException(
+                $"The cluster is green again, but the write proof does not hold: {result}",
+                "the proof's indices are kept: compare their copies before you do anything else");
+    }
+
+    /// <summary>
+    /// Mends what an interrupted drill may have left broken, and waits until the cluster has recovered.
+    /// </summary>
+    public async Task EndAsync(CancellationToken cancellation)
+    {
+        await strikes.MendAsync(kind, slots);
+        progress.Report(new(_names, "waiting until all nodes are back and the cluster is green"));
+        await UntilWholeAsync(cancellation);
+    }
+
+    // Whatever happens in between, the damage is undone.
+    private async Task<(string Noticed, TimeSpan Held)> StrikeAsync(
+        IReadOnlyDictionary<string, DateTimeOffset?> started, IProgress<StageProgress> told, CancellationToken cancellation)
+    {
+        try
+        {
+            _struck = clock.Now;
+            await strikes.StrikeAsync(kind, slots, cancellation);
+            var noticed = await NoticedAsync(started, cancellation);
+            told.Report(new(_names, noticed));
+            if (!Lasts) return (noticed, TimeSpan.Zero);
+            var rest = _struck + Hold - clock.Now;
+            if (rest > TimeSpan.Zero) await clock.Delay(rest, cancellation);
+            return (noticed, clock.Now - _struck);
+        }
+        finally
+        {
+            await strikes.MendAsync(kind, slots);
+        }
+    }
+
+    /// <returns>The effect in words.</returns>
+    private async Task<string> NoticedAsync(IReadOnlyDictionary<string, DateTimeOffset?> started, CancellationToken cancellation)
+    {
+        await foreach (var _ in new Wait("the drill to take effect", NoticeWithin, Poll, clock).LooksAsync(cancellation))
+        {
+            await HealthAsync(cancellation);
+            try
+            {
+                if (kind == DrillKind.Disk && await FloodedAsync(cancellation) is > 0 and var blocked)
+                    return $"{blocked} indices blocked by the flood stage";
+                if (kind is DrillKind.Pause or DrillKind.Cut && _fewest < nodes) return $"{_fewest} of {nodes} nodes";
+                // Each slot's node has a new process, so the old one was really gone.
+                if (!Lasts
+                    && await StartedAsync(cancellation) is var now
+                    && Array.TrueForAll(slots, slot => now.GetValueOrDefault(slot) is { } at && at != started.GetValueOrDefault(slot)))
+                    return $"{_names} restarted";
+            }
+            catch (ElasticsearchException)
+            {
+                // There is an election, or the nodes that were asked are going down.
+            }
+        }
+        var otherwise = kind switch
+        {
+            DrillKind.Disk => "no index was blocked by the flood stage",
+            DrillKind.Pause or DrillKind.Cut => "no node left the cluster",
+            _ => "no node was restarted",
+        };
+        throw new StageException(
+            $"The drill on {_names} proved nothing: {otherwise} within {NoticeWithin.TotalSeconds:0} s.",
+            $"{Advice.Logs} shows what the node did");
+    }
+
+    private async Task UntilWholeAsync(CancellationToken cancellation)
+    {
+        Elasticsearch.ClusterHealth? health = null;
+        if (await new Wait("all nodes and a green cluster", GreenWithin, Poll, clock).UntilAsync(IsWholeAsync, cancellation)) return;
+        var state = health is null
+            ? "it does not answer"
+            : $"{health.Status.ToString().ToLowerInvariant()}, {health.NumberOfNodes} of {nodes} nodes, "
+                + $"{health.UnassignedShards} copies unassigned";
+        throw new StageException(
+            $"The cluster has not recovered {GreenWithin.TotalMinutes:0} min after the drill: {state}.",
+            $"{Advice.Status}, then GET /_cluster/allocation/explain");
+
+        async Task<bool> IsWholeAsync() =>
+            (health = await HealthAsync(cancellation)) is { Status: HealthStatus.Green }
+            && health.NumberOfNodes == nodes
+            && (kind != DrillKind.Disk || await FloodedAsync(cancellation) == 0);
+    }
+
+    private async Task<int> FloodedAsync(CancellationToken cancellation) =>
+        (await client.IndexSettingsAsync(cancellation)).Count(index => index[FloodBlock] == "true");
+
+    private async Task<IReadOnlyDictionary<string, DateTimeOffset?>> StartedAsync(CancellationToken cancellation) =>
+        (await client.NodesAsync(cancellation))
+            .Where(node => slots.Contains(node.Name))
+            .DistinctBy(node => node.Name)
+            .ToDictionary(node => node.Name, node => node.Started, StringComparer.Ordinal);
+
+    private async Task<Elasticsearch.ClusterHealth?> HealthAsync(CancellationToken cancellation)
+    {
+        try
+        {
+            var health = await client.HealthAsync(cancellation);
+            // A node that is cut off has no master and cannot answer this call, so the answer comes from a master.
+            _fewest = Math.Min(_fewest, health.NumberOfNodes);
+            return health;
+        }
+        catch (ElasticsearchException)
+        {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,140 @@
+using System.Text.Json;
+using Quorum.Cluster;
+using Quorum.Declarations;
+using Quorum.Declarations.Deploying;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Infra;
+using Quorum.Infra.Config;
+using Quorum.Pipeline;
+using Quorum.Provisioning;
+using Quorum.Secrets;
+using Quorum.Stack.Graph;
+
+namespace Quorum.History;
+
+/// <summary>Finds what a deployment would take away from the cluster, and which ended access it would give back. It only reads.</summary>
+internal sealed class Removals(StageContext context)
+{
+    public static List<Removal> OfStack(ResourceGraph stack, InfraConfig wanted)
+    {
+        var present = StackSlots.ClusterOf(stack);
+        if (present is null) return [];
+
+        var slots = present.Slots.Select(slot => slot.Name).Except(wanted.Slots.Select(slot => slot.Name));
+        var removals = slots.Select(slot => new Removal(Removal.OfSlot, slot)).ToList();
+        if (present.Kibana is not null && !wanted.Kibana) removals.Add(new("remove Kibana"));
+        else if (present.Kibana?.LosesAddressBy(wanted) == true) removals.Add(new("remove Kibana's address"));
+        if (present.LoadBalancerDnsName is not null && !wanted.LoadBalancer) removals.Add(new("remove the load balancer"));
+
+        return
+        [
+            .. removals,
+            .. Cut("the logs", stack.OfType(AwsTypes.LogGroup).Max(group => group.Number("retentionInDays")), wanted.LogRetentionDays),
+            .. Cut("deleted files of snapshots", VersionDays(stack), wanted.SnapshotVersionDays),
+            .. OfSnapshots(present.SnapshotPlan, wanted.Snapshots),
+            .. OfNetworks(stack, wanted),
+        ];
+    }
+
+    /// <param name="cluster">Null for the cluster that is provisioned.</param>
+    /// <returns>Null when the cluster cannot be asked now.</returns>
+    public async Task<List<Removal>?> OfDefinitionsAsync(ProvisionedCluster? cluster, CancellationToken cancellation)
+    {
+        try
+        {
+            if (await context.Store.ReadBootstrappedAsync(cancellation) is null) return [];
+
+            cluster ??= await context.FindClusterAsync(cancellation);
+            if (await cluster.WhyAwayAsync(ClusterUse.Smoke, cancellation) is not null) return null;
+
+            var declared = ClusterDeclarations.Read(context.Settings);
+            var content = await DeclarationsReader.ReadAsync(cluster, ClusterUse.Smoke, declared, cancellation);
+            if (content is null) return [];
+
+            var set = ChangeSet.Between(content, declared, ProfileNames.Of(context.Settings));
+            return [.. set.Changes.SelectMany(change => Of(change, set).Select(removal => removal with { IsDeclaredBy = Test(change) }))];
+
+            // The receipt has the hash of the file that was deployed. Without one, the definition was not declared then.
+            Func<IReadOnlyList<Definition>, bool> Test(Change change) => files =>
+            {
+                var file = files.FirstOrDefault(each => each.Id == change.Id);
+                var wasDeclared = change is { Stored.IsDisabled: false, Receipt.Declared: not Receipt.NoFile };
+                if (file is null || !wasDeclared) return file is null && !wasDeclared;
+
+                return DeclaredUsers.WithKeptRights(file, content).Hash == change.Receipt!.Declared;
+            };
+        }
+        catch (Exception unread) when (unread is ElasticsearchException or StageException)
+        {
+            return null;
+        }
+    }
+
+    private static IEnumerable<Removal> Of(Change change, ChangeSet set)
+    {
+        var name = $"{change.Id}";
+        var isOfAccess = change.Id.Kind == Kind.User || change.Id.Kind == Kind.Role;
+        var hasOtherFile = change.Receipt is { Stored: not Receipt.Pending } receipt && receipt.Declared != change.Wanted?.Hash;
+        Removal? removal = change.Verb switch
+        {
+            Verb.Disable => new("disable", name),
+            Verb.Remove => new("remove", name),
+            Verb.Enable => new(Removal.OfEndedLogin, name) { IsOfAccess = true },
+            Verb.Update when DeclaredUsers.HasKey(change.Stored) && !DeclaredUsers.HasKey(change.Wanted) => new("end the API key of", name),
+            Verb.Update when isOfAccess && hasOtherFile => new("change the rights of", name) { IsOfAccess = true },
+            _ => null,
+        };
+        var cuts = Retention.Cuts(change, set.Before, set.After).Select(cut => new Removal(cut) { IsCut = true });
+        return removal is null ? cuts : cuts.Prepend(removal);
+    }
+
+    private static IEnumerable<Removal> OfSnapshots(SnapshotPlan present, SnapshotPlan wanted)
+    {
+        var removals = Cut("snapshots", present.Days, wanted.Days).ToList();
+        if (wanted.Own.Every > present.Own.Every) removals.Add(new($"take fewer snapshots: {present.Interval} → {wanted.Interval}"));
+        if (present.Bucket is null) return removals;
+        if (present.Bucket != wanted.Bucket) return [.. removals, new($"end the backups in {present.Bucket.Name}")];
+
+        if (wanted.Backup.Every > present.Backup.Every)
+            removals.Add(new($"take fewer backups: {present.BackupInterval} → {wanted.BackupInterval}"));
+        return [.. removals, .. Cut("backups", present.BackupDays, wanted.BackupDays)];
+    }
+
+    /// <summary>The rules of the interface endpoints follow the VPC, and those of a load balancer that goes are not told again.</summary>
+    private static IEnumerable<Removal> OfNetworks(ResourceGraph stack, InfraConfig wanted)
+    {
+        (string Rules, bool Stay, IReadOnlyList<string> Blocks)[] kinds =
+        [
+            ("clients-", wanted.LoadBalancer, wanted.ClientCidrs),
+            ("kibana-", wanted.KibanaCertificate != "" && wanted.Kibana, wanted.KibanaCidrs),
+            ("bastion-ssh", wanted.Bastion, wanted.BastionSshCidr == "" ? [] : [wanted.BastionSshCidr]),
+        ];
+        var staying = Array.FindAll(kinds, kind => kind.Stay);
+        var present = stack.OfType(AwsTypes.IngressRule)
+            .Where(rule => staying.Any(kind => rule.Name.StartsWith(kind.Rules, StringComparison.Ordinal)))
+            .Select(rule => rule.Text("cidrIpv4"))
+            .OfType<string>()
+            .ToList();
+        var declared = staying.SelectMany(kind => kind.Blocks).ToList();
+        return
+        [
+            .. present.Except(declared).Select(block => new Removal("shut out", block) { IsOfAccess = true }),
+            .. declared.Except(present).Select(block => new Removal("let in", block) { IsOfAccess = true }),
+        ];
+    }
+
+    private static int? VersionDays(ResourceGraph stack)
+    {
+        var days =
+            from lifecycle in stack.OfType("aws:s3/bucketLifecycleConfiguration:BucketLifecycleConfiguration")
+            let rules = lifecycle.Input("rules")
+            where rules is { ValueKind: JsonValueKind.Array }
+            from rule in rules.GetValueOrDefault().EnumerateArray()
+            select (lifecycle with { Inputs = rule }).Number("noncurrentVersionExpiration", "noncurrentDays");
+        return days.Max();
+    }
+
+    private static Removal[] Cut(string what, int? present, int wanted) =>
+        wanted < present ? [new($"shorten the retention of {what}: {present} → {Words.Count(wanted, "day")}") { IsCut = true }] : [];
+}

@@ -1,0 +1,227 @@
+using Quorum.Cluster;
+using Quorum.Cluster.Deployments;
+using Quorum.Deploy;
+using Quorum.Foundation;
+using Quorum.Pipeline;
+using Quorum.Reports;
+using Quorum.Roll;
+using Quorum.Rollout;
+using Quorum.Running;
+using Quorum.Settings;
+using Quorum.Stack;
+using Quorum.Verification;
+
+namespace Quorum.Hosting;
+
+/// <summary>
+/// Runs every command in the same way, so that none can forget a step. It checks the account, takes the lock, keeps
+/// the record of what is under way, and chooses between preview and work.
+/// </summary>
+internal sealed class CommandRunner : IAsyncDisposable
+{
+    private readonly IReadOnlyList<Command> _plan;
+    private readonly IDisplay _display;
+    private readonly WorkKeeper _record;
+    private readonly bool _ownsContext;
+    private QuorumSettings? _adoptedSettings;
+    private IAsyncDisposable? _hold;
+    private Exception? _failure;
+    private RunStop? _stop;
+    private RunEnd? _end;
+
+    /// <param name="plan">The commands of this run in their order. Neighbours that need the lock share it.</param>
+    public CommandRunner(QuorumSettings settings, IClock clock, IReadOnlyList<Command> plan, IDisplay display)
+        : this(new StageContext(settings, clock), plan, display) => _ownsContext = true;
+
+    /// <summary>
+    /// Works on a program's own context. That program disposes of it, and looks after the embedded AWS.
+    /// </summary>
+    public CommandRunner(StageContext context, IReadOnlyList<Command> plan, IDisplay display)
+    {
+        Context = context;
+        _plan = plan;
+        _display = display;
+        _record = new(plan);
+    }
+
+    /// <summary>Nothing may change: each command only says what it would do.</summary>
+    public bool DryRun { get; init; }
+
+    public StageContext Context { get; private set; }
+
+    public RunResults Results { get; init; } = new();
+
+    /// <summary>What the run is for and how it has stopped, for the lines that people read first.</summary>
+    public RunSubject Subject => new()
+    {
+        Deployment = _plan.LastOrDefault(command => command.DeploysAs is not null)?.DeploysAs,
+        IsDryRun = DryRun,
+        Stop = _stop ?? RunStop.Failed,
+    };
+
+    /// <summary>Returns everything that is wrong with the options of these commands.</summary>
+    public static IEnumerable<InputProblem> Problems(IEnumerable<Command> commands) =>
+        commands.SelectMany(ProblemsOf).Distinct();
+
+    public async Task<StageOutcome> RunAsync(Command command, CancellationToken interrupt)
+    {
+        await AdoptSettingsAsync();
+        try
+        {
+            return await _display.ShowAsync(
+                command, Context, output => WorkAsync(command, output, interrupt), interrupt);
+        }
+        catch (Exception)
+        {
+            await RunAfterFailureAsync(interrupt);
+            throw;
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await ReleaseLockAsync();
+        if (_ownsContext) Context.Dispose();
+    }
+
+    private static IEnumerable<InputProblem> ProblemsOf(Command command)
+    {
+        try
+        {
+            command.Check();
+            return [];
+        }
+        catch (InputException wrong)
+        {
+            return wrong.Problems;
+        }
+    }
+
+    /// <summary>The embedded AWS may have moved to another port, and that needs new clients.</summary>
+    private async Task AdoptSettingsAsync()
+    {
+        var found = Results.Settings;
+        if (found is null || ReferenceEquals(found, _adoptedSettings)) return;
+
+        await DisposeAsync();
+        _adoptedSettings = found;
+        Context = new(found, Context.Clock);
+        Results.Found = null;
+    }
+
+    private async Task<StageOutcome> WorkAsync(Command command, IOutput output, CancellationToken interrupt)
+    {
+        // A program's own context outlives a lost lock, and must still be of use afterwards.
+        var lockLost = _ownsContext ? Context.Lock.Lost : CancellationToken.None;
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(interrupt, lockLost);
+        var run = new CommandRun(Context, Results, output, stop.Token);
+        if (_ownsContext) Context.Say = output.Say;
+
+        try
+        {
+            var outcome = DryRun ? await PreviewAsync(command, run) : await CarryOutAsync(command, run, interrupt);
+            var unused = command.Name == _plan.LastOrDefault(each => each.TakesAllow)?.Name ? run.Settings.Consent.Unused : [];
+            return unused.Aggregate(outcome, (told, warning) => told.With(StageOutcome.Warning, warning));
+        }
+        catch (Exception failure)
+        {
+            _stop ??= StopBy(command, failure, interrupt);
+            if (_stop == RunStop.OutOfTime) Results.CanGoOn = _end!.HasProgressed;
+
+            await _record.FailAsync(command, run, failure);
+            await ReleaseLockAsync();
+            Results.KeepEvidenceOf(failure);
+            _failure = failure;
+            throw;
+        }
+    }
+
+    private RunStop StopBy(Command command, Exception failure, CancellationToken interrupt)
+    {
+        if (interrupt.IsCancellationRequested) return RunStop.Interrupted;
+        if (failure.InnerException is OutOfTimeException) return RunStop.OutOfTime;
+        if (failure is RollLockedException || Results.Busy is not null) return RunStop.Locked;
+
+        var isUntouched = !DryRun && Subject.LeadsToTheCluster(command.Name) && _record.HasChangedNothing(failure);
+        return isUntouched ? RunStop.BeforeAnyChange : RunStop.Failed;
+    }
+
+    private async Task<StageOutcome> PreviewAsync(Command command, CommandRun run)
+    {
+        if (_ownsContext && command.HoldsLock) await Context.ResolveSettingsAsync(run.Cancellation);
+        var outcome = await command.PreviewAsync(run);
+        if (command.HoldsLock) (await Context.LookAtDeployedAsync(run.Cancellation)).RequireNoNewerRelease(run.Settings);
+        return await WorkKeeper.PreviewAsync(command, run, outcome);
+    }
+
+    private async Task<StageOutcome> CarryOutAsync(Command command, CommandRun run, CancellationToken interrupt)
+    {
+        if (command.HoldsLock && _hold is null) await TakeLockAsync(run.Progress, interrupt);
+        if (command.Effect == Effect.StopsLocalCloud && _ownsContext) await RequireFreeLockAsync(interrupt);
+
+        var work = await _record.OpenAsync(command, run);
+        var outcome = await RunInTimeAsync(command, run with { Work = work });
+        outcome = await _record.CloseAsync(command, run, outcome);
+
+        var next = _plan.SkipWhile(each => each.Name != command.Name).ElementAtOrDefault(1);
+        if (next is not { HoldsLock: true }) await ReleaseLockAsync();
+        return outcome;
+    }
+
+    private async Task<StageOutcome> RunInTimeAsync(Command command, CommandRun run)
+    {
+        if (!command.HoldsLock) return await command.RunAsync(run);
+
+        var variable = Invocation.Current?.Variable ?? Environment.GetEnvironmentVariable;
+        RunEnd.Current = _end ??= RunEnd.Read(variable, usesAws: run.Settings.Cloud == CloudKind.Aws);
+        try
+        {
+            var needed = command.StopsNodes ? RollPolicies.For(run.Settings).RestartTime : TimeSpan.Zero;
+            _end?.Require(Context.Clock.Now, needed, command.Name);
+            return await command.RunAsync(run);
+        }
+        catch (OutOfTimeException late)
+        {
+            throw late.AsFailure();
+        }
+    }
+
+    private async Task RunAfterFailureAsync(CancellationToken interrupt)
+    {
+        var failure = _failure;
+        _failure = null;
+        var next = failure is null ? null : _plan.FirstOrDefault(command => command.RunsAfter(failure));
+        if (next is null) return;
+
+        // The display has shown this command's own failure. The caller gets the first one.
+        Task running = RunAsync(next, interrupt);
+        await running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    private async Task TakeLockAsync(IProgress<StageProgress> progress, CancellationToken interrupt)
+    {
+        if (_ownsContext && Results.Settings is null) await Context.CheckLocalCloudAsync(interrupt);
+        await Context.CheckAccountAsync(progress, interrupt);
+        _hold = await Context.Lock.HoldAsync(interrupt);
+        (await Context.Deployed.ReadAsync(interrupt)).RequireNoNewerRelease(Context.Settings);
+        await new LostFlag(Context, progress).TryReadBackAsync(interrupt);
+
+        // A cluster that was read before the lock was taken may have changed since.
+        Results.Found = null;
+    }
+
+    private async Task RequireFreeLockAsync(CancellationToken interrupt)
+    {
+        if (await Context.IsLocalCloudDownAsync(interrupt)) return;
+
+        var hold = await Context.Lock.HoldAsync(interrupt);
+        await hold.DisposeAsync();
+    }
+
+    private async Task ReleaseLockAsync()
+    {
+        _record.Leave();
+        var hold = Interlocked.Exchange(ref _hold, null);
+        if (hold is not null) await hold.DisposeAsync();
+    }
+}

@@ -1,0 +1,95 @@
+using System.Diagnostics;
+using Quorum.Cluster;
+using Quorum.Foundation;
+using Quorum.Pipeline;
+using Quorum.Reporting;
+using Quorum.Roll;
+using Quorum.Running;
+using Spectre.Console;
+
+namespace Quorum.Hosting;
+
+/// <summary>
+/// Shows a run to a person: live progress, a line for each outcome, and each failure with its remedy.
+/// </summary>
+/// <param name="console">Gets the progress, the outcomes and what a command says.</param>
+/// <param name="screen">Gets what a command prints as data.</param>
+internal sealed class ConsoleDisplay(IAnsiConsole console, IAnsiConsole screen) : IDisplay
+{
+    /// <summary>Shows each item of each command, as <c>--verbosity verbose</c> asks.</summary>
+    public bool ShowsEverything { get; init; }
+
+    /// <summary>The outcomes for the report. Views are not among them.</summary>
+    public List<StageOutcome> Outcomes { get; } = [];
+
+    public List<StageOutcome> FailedViews { get; } = [];
+
+    /// <summary>What the first failed stage said. It is empty when none failed.</summary>
+    public string Failure { get; private set; } = "";
+
+    /// <exception cref="StageException">
+    /// The command failed. The message and the remedy are ready for people.
+    /// </exception>
+    public async Task<StageOutcome> ShowAsync(
+        Command command, StageContext context, Func<IOutput, Task<StageOutcome>> work, CancellationToken interrupt)
+    {
+        var started = context.Clock.Now;
+        var watch = Stopwatch.StartNew();
+        try
+        {
+            var live = new LiveProgress(console, context.Clock, ShowsEverything) { DrawsInPlace = !command.IsView };
+            var name = command.RunsUntilInterrupted ? null : command.Name;
+            var outcome = await live.ShowAsync(name, progress => work(new ConsoleOutput(progress, console, screen)));
+
+            if (!command.IsView) Show(Stamped(outcome), context);
+            return outcome;
+        }
+        catch (Exception error)
+        {
+            var failure = Explain(error, command, context, interrupt);
+            var message = Redaction.Shared.Apply(failure.Message);
+            var outcome = Stamped(new(command.Name, StageResult.Failed, message, [], default, default, failure.Remedy));
+
+            if (command.IsView) FailedViews.Add(outcome);
+            else Show(outcome, context);
+
+            if (!command.IsView && Failure.Length == 0) Failure = Redaction.Shared.Apply($"{failure}");
+            throw failure;
+        }
+
+        StageOutcome Stamped(StageOutcome outcome) =>
+            outcome with { Stage = command.Name, Started = started, Duration = watch.Elapsed };
+    }
+
+    private void Show(StageOutcome outcome, StageContext context)
+    {
+        Outcomes.Add(outcome);
+        context.Artifacts.Save(outcome);
+        RunSummary.WriteStage(console, outcome);
+    }
+
+    /// <summary>Returns an error as people get it: without a stack trace, and with a next command.</summary>
+    private static StageException Explain(
+        Exception error, Command command, StageContext context, CancellationToken interrupt)
+    {
+        var holder = context.Lock.LostTo;
+        if (holder is not null && error is not RollEndedException)
+        {
+            var superseded = $"superseded: another run took the cluster's lock: {holder}";
+            return new(superseded, $"let that one finish, then {Advice.Again}", error);
+        }
+
+        if (error is OperationCanceledException && interrupt.IsCancellationRequested)
+        {
+            return command.IsView
+                ? new("It was interrupted.", Advice.Again, error)
+                : new("It was interrupted between two steps.", $"{Advice.Again} continues where it stopped", error);
+        }
+
+        if (LostConnection.Explain(error, context.Settings) is StageException known)
+            return new(known.Message, known.Remedy, known);
+
+        var verbose = Advice.Again.With("--verbosity", "verbose");
+        return new($"{error.GetType().Name}: {error.Message}", $"{verbose} shows more", error);
+    }
+}

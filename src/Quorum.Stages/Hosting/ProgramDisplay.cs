@@ -1,0 +1,37 @@
+using Quorum.Foundation;
+using Quorum.Pipeline;
+using Quorum.Running;
+using Spectre.Console;
+
+namespace Quorum.Hosting;
+
+/// <summary>
+/// Hands a run's progress and lines to a program's callbacks. A failure reaches the program as it was thrown.
+/// </summary>
+internal sealed class ProgramDisplay(IProgress<StageProgress>? progress = null) : IDisplay, IOutput
+{
+    public Action<string> WhenSaid { get; init; } = line => Console.Error.WriteLine(line);
+
+    public Action<string> WhenPrinted { get; init; } = line => Console.WriteLine(line);
+
+    /// <summary>Gets the outcome of each command that has succeeded.</summary>
+    public Action<StageOutcome> WhenEnded { get; init; } = _ => { };
+
+    public IAnsiConsole Screen { get => field ?? AnsiConsole.Console; init; }
+
+    public async Task<StageOutcome> ShowAsync(
+        Command command, StageContext context, Func<IOutput, Task<StageOutcome>> work, CancellationToken interrupt)
+    {
+        var outcome = await work(this);
+        WhenEnded(outcome);
+        return outcome;
+    }
+
+    public void Report(StageProgress value) => progress?.Report(value);
+
+    public void Say(string line) => WhenSaid(line);
+
+    public void Print(string line) => WhenPrinted(line);
+
+    public string? Ask(string question) => ConsoleOutput.AskAtTheKeyboard(question);
+}

@@ -1,0 +1,183 @@
+using Quorum.Clients.Aws;
+using Quorum.Clients.Git;
+using Quorum.Cluster;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Images;
+using Quorum.Pipeline;
+using Quorum.Rollout;
+using Quorum.Running;
+using Quorum.Running.Unfinished;
+using Quorum.Stack.Engines;
+
+namespace Quorum.Hosting;
+
+/// <summary>
+/// Opens and closes the <see cref="Work"/> of each command for the runner. The stages of a deployment share one.
+/// </summary>
+internal sealed class WorkKeeper(IReadOnlyList<Command> plan)
+{
+    private Work? _open;
+    private StageContext? _context;
+    private bool _hasChanged;
+
+    /// <summary>Meets what earlier runs have left. The caller holds the lock.</summary>
+    /// <exception cref="StageException">The command must wait for one of them.</exception>
+    public async Task<Work> OpenAsync(Command command, CommandRun run)
+    {
+        if (!command.IsRecorded) return Work.None;
+
+        _open ??= await BeginAsync(command, run);
+        _open.Say = run.Output.Say;
+        _context = run.Context;
+        _context.Aws.Changes.Listener = _open.BeforeAsync;
+        return _open;
+    }
+
+    /// <summary>
+    /// Clears the record after a command that has succeeded, unless a later stage goes on with the work.
+    /// </summary>
+    public async Task<StageOutcome> CloseAsync(Command command, CommandRun run, StageOutcome outcome)
+    {
+        if (_open is not { } work || StagesFrom(command) is [_, { HoldsLock: true }, ..]) return outcome;
+
+        var tookOver = work.Met(Meeting.Resumes).Count + work.Met(Meeting.Drops).Count > 0;
+        var cluster = run.Results.Cluster;
+        if (tookOver && cluster is not null) await TestLeftovers.RemoveAsync(cluster, run.Cancellation);
+
+        await work.FinishAsync();
+        Leave();
+
+        foreach (var dropped in work.Met(Meeting.Drops))
+            outcome = outcome.With(StageOutcome.Warning, $"dropped the unfinished {dropped}");
+        foreach (var left in work.Met(Meeting.Leaves))
+            outcome = outcome.With(StageOutcome.Warning, $"{left} is still not finished: {left.Finish}");
+        return outcome;
+    }
+
+    /// <summary>Keeps the record after a failure, unless there is nothing to finish.</summary>
+    public async Task FailAsync(Command command, CommandRun run, Exception failure)
+    {
+        if (_open is not { } work) return;
+
+        try
+        {
+            if (run.Cancellation.IsCancellationRequested || run.Context.Lock.LostTo is not null) return;
+            if (!IsVerdict(failure)) return;
+
+            var leavesWork = work.MayHaveChanged && await command.LeavesWorkAsync(run with { Work = work }, failure);
+            if (!leavesWork) await work.GiveUpAsync();
+        }
+        catch (Exception)
+        {
+            // The command's own failure matters more. A record that stays only makes somebody run it once more.
+        }
+    }
+
+    /// <summary>Adds to a preview what the command would drop, and refuses one that would have to wait.</summary>
+    public static async Task<StageOutcome> PreviewAsync(Command command, CommandRun run, StageOutcome outcome)
+    {
+        // Some previews need no credentials, and must not begin to here.
+        var asksAws = run.Results.Found is not null || (command.DeploysAs is not null && run.Results.Image is not null);
+        if (!command.IsRecorded || !asksAws) return outcome;
+        if (await run.Context.IsLocalCloudDownAsync(run.Cancellation)) return outcome;
+
+        var found = await AwsFailures.OrElse(_ => null, () => run.Context.UnderWay.ReadAsync(run.Cancellation));
+        foreach (var earlier in found ?? [])
+        {
+            var meeting = await command.MeetAsync(run, earlier);
+            if (meeting == Meeting.Waits) throw MustWait(earlier);
+            if (meeting == Meeting.Drops)
+                outcome = outcome.With(StageOutcome.Warning, $"would drop the unfinished {earlier}, {earlier.Origin}");
+        }
+
+        return outcome;
+    }
+
+    /// <summary>Says whether it is sure that a run which ends with this failure has left the cluster as it was.</summary>
+    public bool HasChangedNothing(Exception failure) => !_hasChanged && _open is not { HasChanged: true } && IsVerdict(failure);
+
+    /// <summary>Stops watching the clients, and leaves the record as it is.</summary>
+    public void Leave()
+    {
+        _hasChanged |= _open is { HasChanged: true };
+        _context?.Aws.Changes.Listener = null;
+        _context = null;
+        _open = null;
+    }
+
+    private static StageException MustWait(WorkRecord earlier) => new(
+        $"Nothing was changed, because {earlier} is not finished. It was {earlier.Origin}.",
+        $"{earlier.Finish}, then {Advice.Again}");
+
+    /// <summary>
+    /// Says whether the command has ended by its own decision. After a call without an answer, or an update that Pulumi
+    /// broke off, nobody knows how far the work is.
+    /// </summary>
+    private static bool IsVerdict(Exception failure) =>
+        failure is StageException or ElasticsearchException or RefusedPortException && !IsCutOff(failure);
+
+    private static bool IsCutOff(Exception? failure) => failure switch
+    {
+        null or StackLockedException => false,
+        OperationCanceledException or RollCancelledException or TransientPortException or StackException => true,
+        HttpRequestException or OutOfTimeException or ElasticsearchException { IsTemporary: true } => true,
+        _ => IsCutOff(failure.InnerException),
+    };
+
+    /// <summary>Returns the command, and the stages of the same deployment that follow it in this run.</summary>
+    private List<Command> StagesFrom(Command command)
+    {
+        if (command.DeploysAs is null) return [command];
+
+        var later = plan.SkipWhile(each => each.Name != command.Name).Skip(1);
+        return [command, .. later.TakeWhile(each => each.DeploysAs is not null)];
+    }
+
+    private async Task<Work> BeginAsync(Command command, CommandRun run)
+    {
+        var context = run.Context;
+        var stages = StagesFrom(command);
+        var finish = stages is [_] ? command.Finish : Advice.To(stages[^1].DeploysAs!);
+        var own = new WorkRecord(finish.Target, context.Lock.Lent.Name, context.Clock.Now)
+        {
+            Options = WithoutSecrets(WorkOption.Of(finish)),
+            Settings = WithoutSecrets(TypedOptions.Of(run.Settings, finish)) ?? [],
+            Commit = new Checkout(run.Settings.Root).Head(),
+        };
+
+        var found = await ReadAsync(run);
+        var meetings = new Dictionary<WorkRecord, Meeting>();
+        foreach (var earlier in found)
+            meetings[earlier] = (await Task.WhenAll(stages.Select(stage => stage.MeetAsync(run, earlier)))).Max();
+
+        var work = new Work(context.UnderWay, own, found, earlier => meetings[earlier]);
+        if (work.Met(Meeting.Waits) is [var first, ..]) throw MustWait(first);
+
+        foreach (var earlier in work.Met(Meeting.Resumes))
+            run.Output.Say($"This run takes over the unfinished {earlier}, {earlier.Origin}.");
+        return work;
+    }
+
+    private static async Task<IReadOnlyList<WorkRecord>> ReadAsync(CommandRun run)
+    {
+        var store = run.Context.UnderWay;
+        var found = await AwsFailures.Explain(
+            "The record of what is under way could not be read",
+            "ssm:GetParameter",
+            () => store.ReadAsync(run.Cancellation));
+        if (found is not null) return found;
+
+        run.Output.Say($"The parameter {store.Parameter} holds no record that Quorum can read, and will be replaced.");
+        return [];
+    }
+
+    /// <returns>
+    /// Null when a value is a known secret, because the other options alone would mean something else.
+    /// </returns>
+    private static IReadOnlyList<WorkOption>? WithoutSecrets(IReadOnlyList<WorkOption> options)
+    {
+        var words = string.Join(' ', options.Select(option => $"{option.Name} {option.Value}"));
+        return Redaction.Shared.Apply(words) == words ? options : null;
+    }
+}

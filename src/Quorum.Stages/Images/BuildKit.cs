@@ -1,0 +1,147 @@
+using System.ComponentModel;
+using System.Diagnostics;
+using System.IO.Compression;
+using Docker.DotNet.Models;
+using Quorum.Foundation;
+
+namespace Quorum.Images;
+
+/// <summary>
+/// Builds for another processor on an engine with the containerd image store. On such an engine the classic builder
+/// fails, or uses the base image's layers for the engine's own processor. This class runs the docker command, because
+/// BuildKit talks to its client over gRPC.
+/// </summary>
+internal sealed class BuildKit(string dockerCommand)
+{
+    private const int NotInstalled = 127;
+
+    public static async Task<bool> IsNeededAsync(DockerEngine engine, string platform, CancellationToken cancellation)
+    {
+        var version = await engine.Client.System.GetVersionAsync(cancellation);
+        if (platform == $"linux/{version.Arch}") return false;
+
+        var system = await engine.Client.System.GetSystemInfoAsync(cancellation);
+        var driverStatus = system.DriverStatus ?? [];
+        return driverStatus.Any(fact => fact is ["driver-type", "io.containerd.snapshotter.v1"]);
+    }
+
+    /// <param name="sink">Receives the output and any failure, as the engine's API would send them.</param>
+    /// <exception cref="StageException">There is no buildx, or the base image is for another processor.</exception>
+    public async Task BuildAsync(
+        ImageBuildParameters build, BuildContext context, IProgress<JSONMessage> sink, CancellationToken cancellation)
+    {
+        await RequireBuildxAsync(build.Platform, cancellation);
+
+        var usesBaseImage = context.Dockerfile.AsSpan().IndexOf("BASE_IMAGE"u8) >= 0;
+        if (usesBaseImage) await RequirePlatformAsync(build.BuildArgs!["BASE_IMAGE"], build.Platform!, cancellation);
+
+        var arguments = BuildArguments(build);
+        string? error = null;
+        await using var archive = context.OpenTar();
+        var (exitCode, _) = await RunAsync(arguments, cancellation, archive, line =>
+        {
+            if (line.StartsWith("ERROR: ", StringComparison.Ordinal)) error = line;
+            else sink.Report(new() { Stream = $"{line}\n" });
+        });
+        if (exitCode == 0) return;
+
+        var message = error ?? $"docker build ended with exit code {exitCode}";
+        sink.Report(new() { Error = new() { Message = message } });
+    }
+
+    private static string[] BuildArguments(ImageBuildParameters build) =>
+    [
+        // Provenance would wrap the image in an index, which ECR does not scan.
+        "build", "--load", "--provenance=false", "--progress=plain", $"--platform={build.Platform}",
+        .. build.Tags!.Select(tag => $"--tag={tag}"),
+        .. build.BuildArgs!.Select(BuildArgument),
+        .. build.Labels!.Select(label => $"--label={label.Key}={label.Value}"),
+        "-",
+    ];
+
+    // Every process can read a command line. Without the value, the docker command finds a proxy's login by itself.
+    private static string BuildArgument(KeyValuePair<string, string> argument)
+    {
+        var isProxy = argument.Key.EndsWith("_proxy", StringComparison.OrdinalIgnoreCase);
+        var hasLogin = isProxy && argument.Value.Contains('@');
+        return hasLogin ? $"--build-arg={argument.Key}" : $"--build-arg={argument.Key}={argument.Value}";
+    }
+
+    private async Task RequireBuildxAsync(string? platform, CancellationToken cancellation)
+    {
+        var (exitCode, _) = await RunAsync(["buildx", "version"], cancellation);
+        if (exitCode == 0) return;
+
+        throw new StageException(
+            $"With the containerd image store, this engine can build {platform} only with docker buildx, "
+                + "which is not installed.",
+            $"Install Docker's buildx plugin (check with: docker buildx version), or build on a {platform} machine.");
+    }
+
+    // BuildKit accepts a single-platform base image of any platform, and labels the result with the requested one.
+    private async Task RequirePlatformAsync(string image, string platform, CancellationToken cancellation)
+    {
+        const string format = "--format={{with .Image.Architecture}}{{.}}{{end}}";
+        var (exitCode, architecture) = await RunAsync(["buildx", "imagetools", "inspect", format, image], cancellation);
+
+        // If the registry cannot be read, the build says why. An index has no architecture of its own.
+        if (exitCode != 0 || architecture.Length == 0) return;
+        if (platform == $"linux/{architecture}") return;
+
+        throw new StageException(
+            $"The base image {image} exists only for linux/{architecture}, not for {platform}.",
+            "Give a BaseImage that has this platform, or change ImagePlatform.");
+    }
+
+    private async Task<(int ExitCode, string Output)> RunAsync(
+        string[] arguments, CancellationToken cancellation, Stream? archive = null, Action<string>? log = null)
+    {
+        using var process = new Process();
+        process.StartInfo = new(dockerCommand, arguments)
+        {
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+            // These variables select the engine's own BuildKit, whichever builder the user prefers.
+            Environment = { ["DOCKER_BUILDKIT"] = "1", ["BUILDX_BUILDER"] = null },
+        };
+        try
+        {
+            process.Start();
+        }
+        catch (Win32Exception)
+        {
+            return (NotInstalled, "");
+        }
+
+        try
+        {
+            var sent = archive is null
+                ? Task.CompletedTask
+                : SendAsync(archive, process.StandardInput.BaseStream, cancellation);
+            var output = process.StandardOutput.ReadToEndAsync(cancellation);
+            while (await process.StandardError.ReadLineAsync(cancellation) is { } line) log?.Invoke(line);
+
+            await Task.WhenAll(sent, process.WaitForExitAsync(cancellation));
+            return (process.ExitCode, (await output).Trim());
+        }
+        finally
+        {
+            if (!process.HasExited) process.Kill(entireProcessTree: true);
+        }
+    }
+
+    // The archive is compressed, because buildx mistakes some uncompressed archives for a Dockerfile.
+    private static async Task SendAsync(Stream archive, Stream input, CancellationToken cancellation)
+    {
+        try
+        {
+            await using var compressed = new GZipStream(input, CompressionLevel.Fastest);
+            await archive.CopyToAsync(compressed, cancellation);
+        }
+        catch (IOException)
+        {
+            // The command ended without reading everything. Its output says why.
+        }
+    }
+}

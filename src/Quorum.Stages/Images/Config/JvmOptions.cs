@@ -1,0 +1,158 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+using Quorum.Foundation;
+using Quorum.Input.Text;
+
+namespace Quorum.Images.Config;
+
+/// <summary>
+/// Reads JVM options as Elasticsearch's launcher does: each line is one argument, and the last heap size counts.
+/// </summary>
+internal sealed partial class JvmOptions(Findings findings)
+{
+    private const int MinHeapBytes = 1 << 20;
+
+    /// <summary>The variables that hold options, in the order in which they reach the JVM.</summary>
+    private static readonly string[] ReadVariableNames = ["ES_JAVA_OPTS", "_JAVA_OPTIONS"];
+
+    private Heap? _initial;
+    private Heap? _max;
+
+    public static bool IsRead(string path) => ReadPath().IsMatch(path);
+
+    public static bool LooksLikeOptions(string path) => LikelyPath().IsMatch(path);
+
+    /// <summary>Checks one file. The caller must pass the files in the order of their paths.</summary>
+    /// <returns>The text with each line trimmed, because the launcher or the JVM would refuse the spaces.</returns>
+    public string Read(TextFile file)
+    {
+        var lines = file.Lines.Select(line => (line.Number, Text: line.Text.Trim())).ToList();
+        var options = lines.Where(line => line.Text is [not '#', ..]);
+        foreach (var (number, text) in options) ReadLine(file.Path, number, text);
+
+        return string.Join('\n', lines.Select(line => line.Text));
+    }
+
+    /// <summary>Checks the options that ENV steps set. They count after those of the files.</summary>
+    public void ReadVariables(string file, IReadOnlyList<Setting> variables)
+    {
+        foreach (var variable in ReadVariableNames.SelectMany(name => variables.Where(each => each.Name == name)))
+        {
+            // A word without a dash is the value of the option before it, as in --add-opens java.base/java.io=….
+            var words = variable.Values[0].Split([.. " \\\"'"], StringSplitOptions.RemoveEmptyEntries);
+            foreach (var option in words.Where(word => word.StartsWith('-'))) ReadLine(file, variable.Line, option);
+        }
+
+        foreach (var ignored in variables.Where(each => each.Name is "JAVA_OPTS" or "JAVA_TOOL_OPTIONS"))
+        {
+            Remedy remedy = "put the options in config/jvm.options.d/NAME.options";
+            findings.Warn(file, ignored.Line, $"Elasticsearch ignores {ignored.Name}", remedy);
+        }
+    }
+
+    /// <summary>Checks the heap size that counts. Call this after the last file has been read.</summary>
+    public void CheckHeap(PlannedNodes nodes)
+    {
+        var heap = _max ?? _initial;
+        if (heap is null) return;
+
+        var memoryBytes = (long)nodes.MemoryMiB << 20;
+        if (heap.Bytes >= memoryBytes)
+        {
+            findings.Refuse(
+                heap.File,
+                heap.Line,
+                $"{heap.Option} does not fit the {nodes.MemoryMiB} MiB that Elasticsearch has on {nodes.SmallestType}",
+                $"use at most {nodes.MemoryMiB / 2}m, or delete -Xms and -Xmx: Elasticsearch then sizes the heap");
+            return;
+        }
+
+        Remedy remedy = "give -Xms and -Xmx the same size, or delete both: Elasticsearch then sizes the heap";
+        if (_initial is null || _max is null)
+        {
+            var missing = _max is null ? "-Xmx" : "-Xms";
+            findings.Warn(heap.File, heap.Line, $"{heap.Option} has no {missing} to match it", remedy);
+        }
+        else if (_initial.Bytes != _max.Bytes)
+        {
+            var problem = $"{heap.Option} differs from {_initial.Option}, which fails a bootstrap check";
+            findings.Refuse(heap.File, heap.Line, problem, remedy);
+        }
+    }
+
+    private void ReadLine(string file, int line, string text)
+    {
+        var match = Option().Match(text);
+
+        // An option for certain Java versions is skipped, because the base image's Java version is not known here.
+        if (match.Groups["bounded"].Success) return;
+
+        // A finding quotes only the first word, because the rest may be a password.
+        var start = text.Split(' ', '\t', '=')[0];
+        var option = match.Groups["option"].Value;
+        if (!match.Success)
+        {
+            findings.Refuse(file, line, $"{start} is not a JVM option", "begin an option with - and a comment with #");
+        }
+        else if (Crowded().IsMatch(option))
+        {
+            Remedy remedy = "put each option and each comment on a line of its own";
+            findings.Refuse(file, line, $"{start} is not alone on its line", remedy);
+        }
+        else if (SecretSettings.IsSecret(start) && option.Contains('='))
+        {
+            var problem = $"{start} holds a secret, which {SecretSettings.InClear}";
+            findings.Warn(file, line, problem, ImageKind.Elasticsearch.StoreSecret());
+        }
+        else
+        {
+            ReadHeapSize(file, line, option);
+        }
+    }
+
+    private void ReadHeapSize(string file, int line, string option)
+    {
+        var prefix = HeapOption().Match(option);
+        if (!prefix.Success) return;
+
+        var heap = new Heap(file, line, option, Bytes(option[prefix.Length..]));
+        if (heap.Bytes < MinHeapBytes)
+        {
+            findings.Refuse(file, line, $"{option} is not a heap size", "write it like 2g or 1536m");
+            return;
+        }
+
+        if (prefix.Groups["max"].Success) _max = heap;
+        else _initial = heap;
+    }
+
+    /// <returns>The number of bytes, or 0 when the text is not a size.</returns>
+    private static double Bytes(string size)
+    {
+        if (size.Length == 0) return 0;
+
+        var exponent = "kmgt".IndexOf(char.ToLowerInvariant(size[^1])) + 1;
+        var digits = exponent == 0 ? size : size[..^1];
+        if (!ulong.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var number)) return 0;
+
+        return number * Math.Pow(1024, exponent);
+    }
+
+    [GeneratedRegex(@"^config/jvm\.options(\.d/[^/]*\.options)?\z")]
+    private static partial Regex ReadPath();
+
+    [GeneratedRegex(@"^config/(jvm\.options\.d/(?!\.|.*\.md\z)|.*\.options\z)")]
+    private static partial Regex LikelyPath();
+
+    // An option may begin with the versions of Java that it is for: 17:, 17-: or 17-21:.
+    [GeneratedRegex(@"^((?<bounded>[0-9]+(-[0-9]+)?):|[0-9]+-:)?(?<option>-.*)\z")]
+    private static partial Regex Option();
+
+    [GeneratedRegex(@"^-X(m[sxn]|ss|X:[+-]|X:\w+=[0-9])\S*\s|^-\S*\s+-X")]
+    private static partial Regex Crowded();
+
+    [GeneratedRegex("^-X((?<max>mx|X:MaxHeapSize=)|ms|X:InitialHeapSize=)")]
+    private static partial Regex HeapOption();
+
+    private sealed record Heap(string File, int Line, string Option, double Bytes);
+}

@@ -1,0 +1,101 @@
+using System.IO.Enumeration;
+using Quorum.Input.Settings;
+
+namespace Quorum.Images.Config;
+
+/// <summary>
+/// The setting names that a version of Elasticsearch accepts in <c>elasticsearch.yml</c>. workshop/known-settings
+/// extracts them from its jars. The embedded AWS compiles this file too, for its simulated nodes.
+/// </summary>
+internal sealed class KnownSettings
+{
+    private const string Prefix = "Quorum.Settings.";
+    private const string Modules = "modules";
+    private const int MaxTypingMistakes = 2;
+
+    private static readonly string[] OfModules = Load(Modules);
+
+    private static readonly KnownSettings[] Lists =
+    [
+        .. from resource in typeof(KnownSettings).Assembly.GetManifestResourceNames()
+           where resource.StartsWith(Prefix, StringComparison.Ordinal) && char.IsAsciiDigit(resource[Prefix.Length])
+           select new KnownSettings(resource[Prefix.Length..]),
+    ];
+
+    private readonly string[] _names;
+
+    private KnownSettings(string version)
+    {
+        Version = Version.Parse(version);
+        _names = Load(version);
+    }
+
+    /// <summary>The major and minor version of the jars.</summary>
+    public Version Version { get; }
+
+    /// <summary>Returns the list of this version, or else the list of the closest version.</summary>
+    public static KnownSettings For(int major, int minor) =>
+        Lists.MinBy(list => Math.Abs((list.Version.Major - major) * 1000L + list.Version.Minor - minor))!;
+
+    public bool Has(string name) => Matches(_names, name) || Matches(OfModules, name);
+
+    /// <summary>
+    /// Returns true for a name that only looks like a setting of x-pack or a module. Its spelling cannot be checked.
+    /// </summary>
+    public bool TakesOnTrust(string name) => Has(name) && !Matches(_names, name);
+
+    /// <summary>
+    /// Returns true for an unknown name that another version may have. Such a name belongs to a known family, has not
+    /// been removed since an older version, and is not a misspelling.
+    /// </summary>
+    public bool IsPlausible(string name) =>
+        _names.Any(known => Family(known) == Family(name)) && !HasDropped(name) && !IsMisspelt(name);
+
+    /// <summary>Returns true for an unknown name that an older version had.</summary>
+    public bool HasDropped(string name) => Lists.Any(older => older.Version < Version && older.Has(name));
+
+    /// <summary>Returns true for an unknown name that is nearly a known one, and that no other version has.</summary>
+    public bool IsMisspelt(string name) =>
+        !Lists.Any(other => other.Has(name)) && Nearest(name, MaxTypingMistakes) is not null;
+
+    /// <summary>Returns the most similar name, or null when more than a quarter of the letters differ.</summary>
+    public string? Nearest(string name) => Nearest(name, int.MaxValue);
+
+    private string? Nearest(string name, int maxDistance)
+    {
+        var candidates =
+            from pattern in _names.Concat(OfModules)
+            let known = Fill(pattern, name)
+            let allowed = Math.Min(maxDistance, pattern.Length / 4)
+            where Math.Abs(known.Length - name.Length) <= allowed
+            let distance = Spelling.Distance(known, name)
+            where distance <= allowed
+            orderby distance
+            select known;
+        return candidates.FirstOrDefault();
+    }
+
+    private static string Family(string name) => name.Split('.')[0];
+
+    // A star stands for a part that people choose, such as the name of a remote cluster.
+    // A star at the end stands for all the remaining parts.
+    private static string Fill(string pattern, string name)
+    {
+        if (!pattern.Contains('*')) return pattern;
+
+        var parts = pattern.Split('.');
+        var given = name.Split('.', parts.Length);
+        var filled = parts.Select((part, index) => part == "*" && index < given.Length ? given[index] : part);
+        return string.Join('.', filled);
+    }
+
+    private static bool Matches(string[] patterns, string name) =>
+        Array.Exists(patterns, pattern => FileSystemName.MatchesSimpleExpression(pattern, name, ignoreCase: false));
+
+    private static string[] Load(string list)
+    {
+        using var reader = new StreamReader(typeof(KnownSettings).Assembly.GetManifestResourceStream(Prefix + list)!);
+        var lines = reader.ReadToEnd().Split('\n', StringSplitOptions.TrimEntries);
+        return [.. lines.Where(line => line is [not '#', ..])];
+    }
+}

@@ -1,0 +1,117 @@
+using System.Text.RegularExpressions;
+using Quorum.Foundation;
+using Quorum.Infra.Config;
+
+namespace Quorum.Images.Config;
+
+internal enum Treatment { Refused, Ignored, Kept }
+
+/// <summary>A problem with a setting, and what the pipeline does with that setting.</summary>
+/// <param name="What">The rest of a sentence that begins with the setting.</param>
+internal sealed record Objection(Treatment Treatment, string What, Remedy Remedy) : Problem(What, Remedy);
+
+/// <summary>
+/// Knows the settings that the task definition and the entry point decide, and what happens when the file has them too.
+/// </summary>
+internal static partial class PipelineSettings
+{
+    private static readonly Remedy Roles =
+        "roles follow from NodeGroups, or from --slots-per-zone and --infra-options dedicatedMasters=true";
+
+    private static readonly Remedy Address = "a node listens on its instance's address in --vpc-cidr";
+    private static readonly Remedy Discovery = "nodes find each other through the master-eligible slots";
+
+    private static readonly Remedy Tls =
+        $"the pipeline issues the certificates, and {Advice.RotateSecrets} renews them";
+
+    private static readonly Remedy Https =
+        $"the pipeline issues the certificates; for one of your own, see {Advice.Docs("https-certificate")}";
+
+    /// <returns>Null when the team may choose the setting, or when its value agrees with the pipeline's.</returns>
+    public static Objection? Against(Setting setting, PlannedNodes nodes) => (setting.Name, setting.Items) switch
+    {
+        ("node.roles", _) when nodes.AllHaveRoles => Ignored(Roles),
+        ("node.roles", var roles) => AgainstRoles(roles),
+        ("node.master" or "node.data", not ["true"]) or ("node.voting_only", not ["false"]) =>
+            Refused("would take a role from slots that need it", Roles),
+        ("node.name", _) => Ignored("a node has the name of its slot"),
+        ("cluster.name", _) => Ignored("the name comes from --cluster-name"),
+        ("path.data", _) => Ignored("the data is on the slot's volume"),
+        ("node.attr.zone" or "cluster.routing.allocation.awareness.force.zone.values", _)
+            or ("cluster.routing.allocation.awareness.attributes", not ["zone"]) =>
+            Ignored("copies are spread over the zones of --deploy-region"),
+
+        ("cluster.initial_master_nodes", _) =>
+            Refused(
+                "would let a node with an empty volume start a second cluster",
+                "the pipeline sets it for the first start only"),
+        ("discovery.type", not ["multi-node" or "zen"]) or ("discovery.zen.ping.unicast.hosts", _) =>
+            Refused("would keep a node from joining", Discovery),
+        ("discovery.seed_hosts", _) => Ignored(Discovery),
+        var (name, _) when name.StartsWith("discovery.", StringComparison.Ordinal) =>
+            Kept("changes how nodes find each other", "the pipeline sets up discovery"),
+
+        ("network.host" or "network.publish_host", _) => Ignored(Address),
+        ("network.bind_host" or "http.host" or "http.bind_host" or "transport.host" or "transport.bind_host"
+            or "transport.publish_host", var hosts) =>
+            AgainstHosts(hosts),
+        ("http.port", _) => Ignored("the port is always 9200"),
+        ("transport.port" or "transport.tcp.port" or "transport.publish_port", var ports)
+            when !ports.Any(port => port.Split('-')[0] == "9300" || port.StartsWith('$')) =>
+            Refused("would make nodes unreachable", "the security groups open port 9300"),
+
+        ("xpack.security.enabled", _) => Ignored("--cluster-security decides this"),
+        ("xpack.security.transport.ssl.verification_mode", _) => Ignored(Tls),
+        ("xpack.security.http.ssl.client_authentication", [var mode])
+            when mode.Equals("required", StringComparison.OrdinalIgnoreCase) =>
+            Refused("would lock out the health check and the pipeline", "they have no client certificate"),
+        var (name, _) => AgainstTls(name),
+    };
+
+    private static Objection AgainstHosts(IReadOnlyList<string> hosts) =>
+        hosts.Any(OwnAddress().IsMatch) ? Ignored(Address) : Refused("would make nodes unreachable", Address);
+
+    /// <returns>Null when the name is not a TLS setting of the HTTP or transport layer.</returns>
+    private static Objection? AgainstTls(string name)
+    {
+        if (name.Split('.') is not ["xpack", "security", var layer, "ssl", var part, ..]) return null;
+        if (layer is not ("http" or "transport")) return null;
+
+        Remedy remedy = layer == "http" ? Https : Tls;
+        return part switch
+        {
+            "enabled" or "key" or "certificate" or "certificate_authorities" => Ignored(remedy),
+            "keystore" or "truststore" => Refused("conflicts with the node's own certificate", remedy),
+            _ => Kept("changes the TLS that the pipeline sets up", remedy),
+        };
+    }
+
+    // The file's roles apply to the master-eligible slots, because only their task definitions set none.
+    // Those slots hold data too.
+    private static Objection AgainstRoles(IReadOnlyList<string> roles)
+    {
+        var unknown = roles.Except(NodeRole.All).FirstOrDefault();
+        if (unknown is not null) return Refused($"has the unknown role {unknown}", Roles);
+
+        var canBeMaster = roles.Contains("master") && !roles.Contains("voting_only");
+        if (!canBeMaster) return Refused("would leave the cluster without a master", Roles);
+
+        var holdsData = roles.Contains("data") || (roles.Contains("data_hot") && roles.Contains("data_content"));
+        if (!holdsData) return Refused("would take the data role from slots that hold shards", Roles);
+
+        return Kept("applies to the master-eligible slots only", Roles);
+    }
+
+    private static Objection Refused(string what, Remedy remedy) =>
+        new(Treatment.Refused, what, $"delete it; {remedy}");
+
+    private static Objection Ignored(Remedy remedy) =>
+        new(Treatment.Ignored, "is ignored", $"delete it; {remedy}");
+
+    private static Objection Kept(string what, Remedy remedy) =>
+        new(Treatment.Kept, what, $"delete it unless you need it; {remedy}");
+
+    // This matches the wildcard address, and an address that each node looks up for itself, such as _site_.
+    [GeneratedRegex(@"^(0|0\.0\.0\.0|::|_(?!local).+_|\$\{.+)\z")]
+    private static partial Regex OwnAddress();
+}

@@ -1,0 +1,139 @@
+using System.Text.RegularExpressions;
+using Quorum.Foundation;
+using Quorum.Input.Text;
+using Quorum.Settings;
+
+namespace Quorum.Images.Config;
+
+/// <summary>Reads <c>plugins.txt</c>: a plugin on each line, as <c>elasticsearch-plugin install</c> takes it.</summary>
+internal static partial class PluginList
+{
+    public const string FileName = "plugins.txt";
+    public const string ElasticsFile = "config/elasticsearch-plugins.yml";
+
+    private const string VersionVariable = "${ELASTICSEARCH_VERSION}";
+
+    /// <summary>What Elastic offers by name, from 7.17 on. The installer passes over those that have become modules.</summary>
+    private static readonly string[] Official =
+    [
+        .. """
+            analysis-icu analysis-kuromoji analysis-nori analysis-phonetic analysis-smartcn analysis-stempel analysis-ukrainian
+            discovery-azure-classic discovery-ec2 discovery-gce ingest-attachment mapper-annotated-text mapper-murmur3 mapper-size
+            microsoft-graph-authz repository-azure repository-gcs repository-hdfs repository-s3 store-smb transport-nio
+            """.Split(),
+    ];
+
+    /// <returns>
+    /// The plugins in the file's order, because a plugin may extend an earlier one. There are none without the file.
+    /// </returns>
+    public static List<string> Read(string folder, string version, PluginZips zips, Findings findings)
+    {
+        var path = Path.Combine(folder, FileName);
+        if (!File.Exists(path)) return [];
+
+        var file = TextFile.Read(FileName, File.ReadAllBytes(path), findings);
+        if (file is null) return [];
+
+        var plugins = new List<string>();
+        foreach (var (line, text) in file.Lines)
+        {
+            var plugin = VersionReference().Replace(WithoutComment(text).Trim(), version);
+            CheckVersion(line, plugin, version, findings);
+
+            var isZip = PluginZips.IsZip(plugin);
+            var problem = isZip ? zips.ProblemWith(plugin) : ProblemWith(text, plugin);
+            if (problem is not null) findings.Refuse(FileName, line, problem.What, problem.Remedy);
+            else if (isZip) plugins.Add(zips.Use(plugin));
+            else if (plugin.Length > 0) plugins.Add(plugin);
+
+            if (problem is null && !isZip) CheckName(line, plugin, findings);
+        }
+
+        return plugins;
+    }
+
+    /// <summary>Adds the plugin for S3, unless the list or a build step names it in some form.</summary>
+    public static void AddS3(List<string> plugins, IEnumerable<string> steps)
+    {
+        const string name = "repository-s3";
+        var isNamed = plugins.Concat(steps).Any(each => each.Contains(name, StringComparison.Ordinal));
+        if (!isNamed) plugins.Add(name);
+    }
+
+    /// <summary>
+    /// Checks Elastic's own plugin list. At each start, a node installs the plugins on it and removes all others.
+    /// </summary>
+    public static void CheckElasticsFile(string path, string text, IEnumerable<string> plugins, Findings findings)
+    {
+        var listed = text.Split('\n').SelectMany(line => WithoutComment(line).Split([.. " \t\r\"',{}[]"]));
+
+        // The query of a URL is cut off, because it may hold a token.
+        var removed = plugins.Except(listed).Select(plugin => plugin.Split('?')[0]).ToList();
+
+        Remedy remedy = $"list all plugins in {FileName}, and delete this file";
+        if (removed.Count > 0)
+        {
+            var problem = $"at its start a node removes what this file does not list: {Words.List(removed)}";
+            findings.Refuse(path, null, problem, remedy);
+        }
+        else
+        {
+            const string problem = "a node downloads these plugins at each start, and does not start when it cannot";
+            findings.Warn(path, null, problem, remedy);
+        }
+    }
+
+    private static string WithoutComment(string line) => line.Split('#')[0];
+
+    /// <summary>This is only a warning, because a newer Elasticsearch may offer a new name.</summary>
+    private static void CheckName(int line, string plugin, Findings findings)
+    {
+        if (plugin.Length == 0 || plugin.Contains(':') || Official.Contains(plugin)) return;
+
+        var nearest = TypedText.Nearest(plugin, Official);
+        Remedy remedy = nearest is null ? $"give another maker's plugin by its URL or zip file" : $"did you mean {nearest}?";
+        findings.Warn(FileName, line, $"Elastic has no plugin {plugin}, so the image would not build", remedy);
+    }
+
+    private static void CheckVersion(int line, string plugin, string version, Findings findings)
+    {
+        var withoutHost = plugin.Split('/', 4)[^1];
+        var versions = Version().Matches(withoutHost).Select(found => found.Value).ToList();
+        if (versions.Count == 0 || versions.Contains(version)) return;
+
+        findings.Warn(
+            FileName,
+            line,
+            $"the plugin seems to be for {versions[0]}, but ElasticsearchVersion is {version}",
+            $"write {VersionVariable} in its place; most plugins install on their own version only");
+    }
+
+    /// <returns>Null when the line names a plugin or is blank.</returns>
+    private static Problem? ProblemWith(string lineText, string plugin)
+    {
+        if (Login().IsMatch(lineText))
+            return new("the URL has a login, which would stay in the image's history", "use a URL without one");
+
+        if (plugin.Contains("${", StringComparison.Ordinal))
+            return new($"only {VersionVariable} is filled in", "write the other values out");
+
+        if (plugin.Length > 0 && !Plugin().IsMatch(plugin))
+            return new($"\"{plugin}\" is not a plugin", "write one name (analysis-icu), URL or zip file on each line");
+
+        return null;
+    }
+
+    [GeneratedRegex(@"\$(ELASTICSEARCH_VERSION\b|\{ELASTICSEARCH_VERSION\})")]
+    private static partial Regex VersionReference();
+
+    // A number such as 1.0.0 is the plugin's own version, not Elasticsearch's.
+    [GeneratedRegex(@"(?<![0-9.])([5-9]|1[0-9])\.[0-9]+\.[0-9]+")]
+    private static partial Regex Version();
+
+    [GeneratedRegex(@"^[^#]*://[^/\s]*@")]
+    private static partial Regex Login();
+
+    // A plugin is an official name, Maven coordinates, or a URL.
+    [GeneratedRegex(@"^([a-z][a-z0-9-]*|\w[\w.-]*(:[\w.-]+){2}|https?://[!-~-[""\\]]+)\z")]
+    private static partial Regex Plugin();
+}

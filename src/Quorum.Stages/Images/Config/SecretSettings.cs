@@ -1,0 +1,117 @@
+using System.Text.RegularExpressions;
+using Quorum.Foundation;
+using Quorum.Input.Text;
+
+namespace Quorum.Images.Config;
+
+/// <summary>Finds passwords and keys that would be pushed with the image. No finding quotes a value.</summary>
+internal static partial class SecretSettings
+{
+    public const string InClear = "would be pushed in clear with the image";
+
+    public static Remedy ForKeys(ImageKind kind)
+    {
+        Remedy guard = "let nobody pull the image who may not have the key";
+        if (kind == ImageKind.Kibana) return guard;
+
+        return $"{guard}; for port 9200, see {Advice.Docs("https-certificate")}";
+    }
+
+    public static string KeystoreIsLost(ImageKind kind) => kind == ImageKind.Kibana
+        ? "leaves its secrets in a layer of the image"
+        : "leaves its secrets in a layer of the image, and a node replaces that keystore at its start";
+
+    public static bool IsSecret(string name) => KeystoreOnly().IsMatch(name) || SecretName().IsMatch(name);
+
+    /// <returns>True when the setting is a secret.</returns>
+    public static bool Report(ImageKind kind, string file, Setting setting, Findings findings)
+    {
+        var name = setting.Name;
+        var isOfKibana = kind == ImageKind.Kibana;
+        if (!isOfKibana && KeystoreOnly().IsMatch(name))
+        {
+            var problem = $"{name} {InClear}, and Elasticsearch takes it from its keystore only";
+            findings.Refuse(file, setting.Line, problem, kind.StoreSecret(name));
+            return true;
+        }
+
+        if (!setting.Values.Any(value => HoldsSecret(name, value))) return false;
+
+        // Kibana takes any setting from SSM, so a password never has to stand in its file.
+        var isSetting = name.Contains('.');
+        var remedy = kind.StoreSecret(isOfKibana && isSetting ? name : SecureTwin(name));
+        if (isOfKibana && isSetting && IsSecret(name))
+            findings.Refuse(file, setting.Line, $"{name} is a secret and {InClear}", remedy);
+        else
+            findings.Warn(file, setting.Line, $"{name} holds a secret, which {InClear}", remedy);
+        return true;
+    }
+
+    /// <summary>Warns of a secret that is commented out, because comments go into the image too.</summary>
+    public static void CheckComments(ImageKind kind, TextFile file, Findings findings)
+    {
+        foreach (var (line, text) in file.Lines)
+        {
+            // Elasticsearch's file is written anew, without the comments that follow a value.
+            var reachesImage = kind == ImageKind.Kibana || text.TrimStart().StartsWith('#');
+            var secret = reachesImage ? SecretIn(Comment().Match(text).Value) : null;
+            if (secret is null) continue;
+
+            findings.Warn(file.Path, line, $"the comment with {secret} {InClear}", "delete it if the value is real");
+        }
+    }
+
+    public static bool HasPrivateKey(string text) => text.Contains("PRIVATE KEY-----", StringComparison.Ordinal);
+
+    private static string? SecretIn(string comment)
+    {
+        var name = CommentedOut().Match(comment).Groups["name"].Value;
+        if (IsSecret(name)) return name;
+
+        return Login().IsMatch(comment) ? "a login in a URL" : null;
+    }
+
+    private static string SecureTwin(string name)
+    {
+        var lastPart = HasSecureTwin().Match(name);
+        return lastPart.Success ? name.Insert(lastPart.Index, "secure_") : "SETTING";
+    }
+
+    private static bool HoldsSecret(string name, string value) =>
+        Login().IsMatch(value) || HasPrivateKey(value) || (IsSecret(name) && !NoSecret().IsMatch(value));
+
+    [GeneratedRegex("""
+        ^((s3\.client\.[^.]+|discovery\.ec2)\.(access_key|secret_key|session_token|proxy\.(username|password))
+        |azure\.client\.[^.]+\.(account|key|sas_token)
+        |gcs\.client\.[^.]+\.credentials_file
+        |cluster\.remote\.[^.]+\.credentials
+        |cluster\.state\.encryption\.password\..+
+        |bootstrap\.password
+        |(telemetry|tracing\.apm)\.(secret_token|api_key)
+        |(xpack|reindex)\..*\.(secure_\w+|client_secret|shared_secret|hmac_key|hmac_jwkset|encryption_key))\z
+        """, RegexOptions.IgnorePatternWhitespace)]
+    private static partial Regex KeystoreOnly();
+
+    [GeneratedRegex("""
+        (?i)(password|passphrase|secret|token|authorization|decryptionOnlyKeys
+        |(api|access|secret|private|encryption)_?key)\z
+        |\.secrets\.
+        """, RegexOptions.IgnorePatternWhitespace)]
+    private static partial Regex SecretName();
+
+    // An empty value, a Boolean or a variable is not a secret.
+    [GeneratedRegex(@"^(true|false|\$\w+|\$\{[\w.]+\})?\z")]
+    private static partial Regex NoSecret();
+
+    [GeneratedRegex(@"://[^/\s:@]+:[^/\s@$]+@")]
+    private static partial Regex Login();
+
+    [GeneratedRegex(@"(?<=^(xpack|reindex)\..*\.)\w*(password|passphrase)\z")]
+    private static partial Regex HasSecureTwin();
+
+    [GeneratedRegex(@"(^|\s)#.*")]
+    private static partial Regex Comment();
+
+    [GeneratedRegex(@"^\s*#[#\s]*(?<name>[a-z][\w.-]*):\s+\S+\s*\z")]
+    private static partial Regex CommentedOut();
+}

@@ -1,0 +1,125 @@
+using System.Text.RegularExpressions;
+using Quorum.Foundation;
+using Quorum.Input.Text;
+
+namespace Quorum.Images.Config;
+
+/// <summary>
+/// Decides which settings of <c>elasticsearch.yml</c> go into the image, and says what is wrong with them.
+/// </summary>
+/// <param name="stockImage">True when the image has only the folders and variables of Elastic's own image.</param>
+internal sealed partial class SettingsReview(
+    KnownSettings known, PlannedNodes nodes, bool stockImage, Findings findings)
+{
+    private string _file = SettingsFile.Path;
+
+    /// <returns>The settings to keep.</returns>
+    public List<Setting> Check(string file, IReadOnlyList<Setting> settings)
+    {
+        _file = file;
+
+        // name.0 and name.1 are an old way to write a list, so they are checked as one setting.
+        var kept = new List<Setting>();
+        foreach (var parts in settings.GroupBy(setting => ListIndex().Replace(setting.Name, "")))
+        {
+            var whole = parts.First() with { Name = parts.Key, Values = [.. parts.SelectMany(part => part.Values)] };
+            if (Keeps(whole)) kept.AddRange(parts);
+        }
+
+        return kept;
+    }
+
+    private bool Keeps(Setting setting)
+    {
+        var objection = PipelineSettings.Against(setting, nodes)
+            ?? AgainstLogFolder(setting)
+            ?? AgainstVolume(setting)
+            ?? ReindexFit.Against(setting.Name, setting.Values, nodes.ReindexFrom);
+        var isKept = objection is null || objection.Treatment == Treatment.Kept;
+        var isSecret = isKept && SecretSettings.Report(ImageKind.Elasticsearch, _file, setting, findings);
+        if (objection is not null) Report(setting, objection, isSecret);
+        if (!isKept) return false;
+
+        CheckName(setting);
+        if (isSecret) return true;
+
+        foreach (var value in setting.Values) CheckValue(setting, value);
+        return true;
+    }
+
+    private void Report(Setting setting, Objection objection, bool isSecret)
+    {
+        // The value of a TLS setting is hidden too, because it may be a password or a key.
+        var hidesValue = isSecret || setting.Name.Contains(".ssl.", StringComparison.Ordinal);
+        var subject = hidesValue ? setting.Name : setting.Yaml;
+        var problem = $"{subject} {objection.What}";
+
+        if (objection.Treatment == Treatment.Refused) findings.Refuse(_file, setting.Line, problem, objection.Remedy);
+        else Warn(setting, problem, objection.Remedy);
+    }
+
+    private Objection? AgainstLogFolder(Setting setting)
+    {
+        if (!stockImage || setting is not { Name: "path.logs", Values: [var folder] }) return null;
+        if (!RootsFolder().IsMatch(folder)) return null;
+
+        return new(
+            Treatment.Refused,
+            "is a folder that Elasticsearch cannot write in the image",
+            "delete it; the log goes to CloudWatch");
+    }
+
+    private Objection? AgainstVolume(Setting setting) =>
+        nodes.SmallestVolume is { } volume && setting.Values is [var value]
+            ? WatermarkFit.Against(setting.Name, value, volume)
+            : null;
+
+    private void CheckName(Setting setting)
+    {
+        if (known.Has(setting.Name)) return;
+
+        var nearest = known.Nearest(setting.Name);
+        Remedy remedy = nearest is null
+            ? "delete it, unless a plugin or your version has it. A node does not start with an unknown setting"
+            : $"did you mean {nearest}? A node does not start with an unknown setting";
+        Warn(setting, $"{setting.Name} is not a known node setting of Elasticsearch {known.Version}", remedy);
+    }
+
+    /// <summary>Warns of the quotes and spaces that a word processor or a web page leaves in a value.</summary>
+    public static void CheckPasted(string file, Setting setting, string value, Findings findings)
+    {
+        var pasted = Pasted().Match(value);
+        if (!pasted.Success) return;
+
+        var problem = $"the value of {setting.Name} has a pasted {pasted}, which counts as a part of it";
+        findings.Warn(file, setting.Line, problem, "type the value again");
+    }
+
+    private void CheckValue(Setting setting, string value)
+    {
+        CheckPasted(_file, setting, value, findings);
+        if (!stockImage) return;
+
+        var variables = SettingsFile.Placeholder().Matches(value).Select(found => found.Groups[1].Value);
+        foreach (var name in variables.Where(name => !IsDefined(name)))
+        {
+            var problem = $"{setting.Name} needs ${{{name}}}, which the image does not set";
+            Warn(setting, problem, "write the value out, or add an ENV line");
+        }
+    }
+
+    private bool IsDefined(string variable) =>
+        known.Has(variable) || variable is "HOSTNAME" or "QUORUM_SLOT" or "QUORUM_DATA_MOUNT";
+
+    private void Warn(Setting setting, string problem, Remedy remedy) =>
+        findings.Warn(_file, setting.Line, problem, remedy);
+
+    [GeneratedRegex(@"\.[0-9]+\z")]
+    private static partial Regex ListIndex();
+
+    [GeneratedRegex(@"^/(?!(usr/share/elasticsearch|tmp|var/tmp|dev/shm)(/|\z))")]
+    private static partial Regex RootsFolder();
+
+    [GeneratedRegex(@"^[“„‘]|[\p{Cf}\p{Z}-[ ]]")]
+    private static partial Regex Pasted();
+}

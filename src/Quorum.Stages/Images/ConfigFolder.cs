@@ -1,0 +1,175 @@
+using System.Text;
+using Quorum.Foundation;
+using Quorum.Images.Config;
+using Quorum.Input.Text;
+
+namespace Quorum.Images;
+
+/// <summary>
+/// Checks each file that is below <c>config/</c> in the context or in the image, and rewrites it in a form that
+/// Elasticsearch can read.
+/// </summary>
+internal sealed class ConfigFolder(ImageLayout layout, SettingsReview review, PlannedNodes nodes, Findings findings)
+{
+    private readonly JvmOptions _options = new(findings);
+
+    /// <summary>The settings of the final <c>elasticsearch.yml</c>. <see cref="Prepare"/> fills them in.</summary>
+    public IReadOnlyList<Setting> Settings { get; private set; } = [];
+
+    /// <summary>The file of the folder that <see cref="Settings"/> come from.</summary>
+    public string SettingsSource { get; private set; } = SettingsFile.Path;
+
+    /// <summary>The file whose content <c>config/elasticsearch.yml</c> has. Messages name it.</summary>
+    public string SettingsPath { get; init; } = SettingsFile.Path;
+
+    /// <summary>Returns true for the files that a node needs to start correctly.</summary>
+    public static bool IsSettings(string name) => name == SettingsFile.Path || JvmOptions.IsRead(name);
+
+    /// <summary>
+    /// Replaces each link below <c>config/</c> with the file that it points to. A link to a file outside that folder
+    /// would lead nowhere in the image.
+    /// </summary>
+    public static BuildContext WithLinkedFiles(BuildContext context) =>
+        context with { Entries = [.. context.Entries.Select(entry => Followed(entry, context))] };
+
+    /// <param name="plugins">The plugins that the image installs.</param>
+    /// <param name="variables">What the Dockerfile's ENV steps set.</param>
+    public BuildContext Prepare(BuildContext context, IReadOnlyList<string> plugins, IReadOnlyList<Setting> variables)
+    {
+        // The files that a node reads come last, in the node's order, because the last settings and heap size count.
+        var inReadingOrder = context.Entries
+            .OrderBy(entry => layout.ConfigNames[entry.Path].FirstOrDefault(IsSettings), StringComparer.Ordinal);
+        var entries = inReadingOrder
+            .Select(entry => entry.Kind == ContextKind.File ? entry with { Content = Final(entry, plugins) } : entry)
+            .OrderBy(entry => entry.Path, StringComparer.Ordinal)
+            .ToList();
+
+        _options.ReadVariables(BuildContext.DockerfileName, variables);
+        _options.CheckHeap(nodes);
+        WarnIfSettingsAreReplaced(entries);
+        return context with { Entries = entries };
+    }
+
+    private static ContextEntry Followed(ContextEntry entry, BuildContext context)
+    {
+        if (entry.Kind != ContextKind.Link || !IsInConfig(entry.Path)) return entry;
+
+        var fullPath = Path.GetFullPath(Path.Combine(context.Folder, entry.Path, "..", entry.Target));
+        var path = Path.GetRelativePath(context.Folder, fullPath).Replace('\\', '/');
+        var target = context.Entries.FirstOrDefault(each => each.Path == path);
+        return target is { Kind: ContextKind.File } ? target with { Path = entry.Path } : entry;
+    }
+
+    private static bool IsInConfig(string path) => path.StartsWith("config/", StringComparison.Ordinal);
+
+    private void WarnIfSettingsAreReplaced(List<ContextEntry> entries)
+    {
+        var source = layout.ConfigNames.FirstOrDefault(names => names.Contains(SettingsFile.Path))?.Key;
+        if (source is null or SettingsFile.Path) return;
+        if (!entries.Exists(entry => entry.Path == SettingsFile.Path)) return;
+
+        var problem = $"the Dockerfile puts {source} in its place";
+        findings.Warn(SettingsFile.Path, null, problem, "keep all settings in one of the two");
+    }
+
+    private FileContent Final(ContextEntry entry, IReadOnlyList<string> plugins)
+    {
+        var content = entry.Content;
+        var name = ConfigName(entry.Path);
+        if (name is null) return content;
+        if (name == SettingsFile.Path) return Rewrite(entry, FinalSettings);
+        if (JvmOptions.IsRead(name)) return Rewrite(entry, _options.Read);
+
+        CheckOtherFile(entry, name, plugins);
+
+        var dropsMark = IsInConfig(entry.Path) && content.HasMark && content.CheckUtf8().Invalid is null;
+        return dropsMark ? content.WithoutMark() : content;
+    }
+
+    /// <returns>The name that decides how a file is checked, or null when it is not a configuration file.</returns>
+    private string? ConfigName(string path)
+    {
+        var names = layout.ConfigNames[path];
+        var settingsName = names.FirstOrDefault(IsSettings);
+        if (settingsName is not null) return settingsName;
+
+        return IsInConfig(path) ? path : names.FirstOrDefault();
+    }
+
+    /// <summary>Checks a file from which a node reads neither settings nor JVM options.</summary>
+    private void CheckOtherFile(ContextEntry entry, string name, IReadOnlyList<string> plugins)
+    {
+        var path = entry.Path;
+        var names = layout.ConfigNames[path];
+        if (JvmOptions.LooksLikeOptions(name))
+        {
+            Remedy remedy = "name it config/jvm.options.d/NAME.options";
+            findings.Warn(path, null, "Elasticsearch does not read options from this file", remedy);
+        }
+        else if (name is "config/elasticsearch.yaml" or "config/elasticsearch.json")
+        {
+            Remedy remedy = $"move them to {SettingsFile.Path}";
+            findings.Refuse(path, null, "Elasticsearch does not take settings from this file", remedy);
+        }
+        else if (names.Contains(PluginList.ElasticsFile))
+        {
+            PluginList.CheckElasticsFile(path, Head(entry), plugins, findings);
+        }
+        else
+        {
+            if (IsInConfig(name) && ProfilesSettings.IsOne(name["config/".Length..])) ProfilesSettings.WarnInConfig(path, findings);
+            CheckContent(ImageKind.Elasticsearch, entry, names, findings);
+        }
+    }
+
+    /// <summary>Checks a file of either image for secrets and for its encoding.</summary>
+    /// <param name="names">The names by which the program reads the file.</param>
+    public static void CheckContent(ImageKind kind, ContextEntry entry, IEnumerable<string> names, Findings findings)
+    {
+        var path = entry.Path;
+        if (names.Contains($"config/{kind.Name}.keystore"))
+        {
+            findings.Refuse(path, null, $"this file {SecretSettings.KeystoreIsLost(kind)}", kind.StoreSecret());
+            return;
+        }
+
+        var wrongEncoding = MustBeUtf8(entry) ? entry.Content.CheckUtf8().Problem : null;
+        if (wrongEncoding is { } wrong)
+        {
+            Remedy remedy = "save the file as UTF-8";
+            if (IsInConfig(path)) findings.Refuse(path, wrong.Line, wrong.Problem, remedy);
+            else findings.Warn(path, wrong.Line, wrong.Problem, remedy);
+        }
+        else if (SecretSettings.HasPrivateKey(Head(entry)))
+        {
+            findings.Warn(path, null, $"this private key {SecretSettings.InClear}", SecretSettings.ForKeys(kind));
+        }
+    }
+
+    private static string Head(ContextEntry entry) => Encoding.UTF8.GetString(entry.Content.Head(TextFile.MaxBytes));
+
+    private string FinalSettings(TextFile file)
+    {
+        Settings = review.Check(file.Path, SettingsFile.Read(file, findings));
+        SettingsSource = file.Path;
+        SecretSettings.CheckComments(ImageKind.Elasticsearch, file, findings);
+        return SettingsFile.Write(file, Settings);
+    }
+
+    private FileContent Rewrite(ContextEntry entry, Func<TextFile, string> final)
+    {
+        var source = entry.Path == SettingsFile.Path ? SettingsPath : entry.Path;
+        var file = TextFile.Read(source, entry.Content.Head(TextFile.MaxBytes + 1), findings);
+        if (file is null) return entry.Content;
+
+        return new(Encoding.UTF8.GetBytes(final(file)));
+    }
+
+    // Java reads a properties file as Latin-1, so only UTF-16 is a problem in one.
+    private static bool MustBeUtf8(ContextEntry entry) => Path.GetExtension(entry.Path) switch
+    {
+        ".txt" or ".yml" => true,
+        ".properties" or ".pem" => entry.Content.CheckUtf8().ZeroLine is not null,
+        _ => false,
+    };
+}

@@ -1,0 +1,96 @@
+using System.Text.RegularExpressions;
+using Quorum.Foundation;
+using Quorum.Images.Config;
+using Quorum.Input.Text;
+
+namespace Quorum.Images;
+
+/// <summary>
+/// Keeps only the files that COPY or ADD takes. Any other file would change the tag, and so roll the cluster to an
+/// identical image.
+/// </summary>
+internal static partial class CopiedFiles
+{
+    /// <param name="isCopied">Says whether a step takes a path of the context.</param>
+    public static BuildContext Select(
+        ImageKind kind, BuildContext context, Func<string, bool> isCopied, Findings findings)
+    {
+        // A COPY may reach any file through a link. Kibana's folder may have no COPY at all.
+        var links = context.Entries.Where(entry => entry.Kind == ContextKind.Link);
+        if (links.Any(link => kind == ImageKind.Elasticsearch || isCopied(link.Path))) return context;
+
+        var taken = context.Entries
+            .Select(entry => entry.Path)
+            .Where(isCopied)
+            .SelectMany(WithParents)
+            .ToHashSet();
+        var left = context.Entries
+            .Where(entry => entry.Kind != ContextKind.Folder && !taken.Contains(entry.Path))
+            .ToList();
+        ReportFilesLeftOut(kind, context.Folder, left, taken, findings);
+
+        var uncopiedDockerfile = left.Where(entry => entry.Path == BuildContext.DockerfileName);
+        return context with
+        {
+            Entries = [.. context.Entries.Where(entry => taken.Contains(entry.Path))],
+            ControlFiles = [.. context.ControlFiles, .. uncopiedDockerfile],
+        };
+    }
+
+    /// <summary>Returns <c>a</c>, <c>a/b</c> and <c>a/b/c</c> for <c>a/b/c</c>.</summary>
+    public static IEnumerable<string> WithParents(string path)
+    {
+        var slashes = path.Index().Where(each => each.Item == '/');
+        return slashes.Select(slash => path[..slash.Index]).Append(path);
+    }
+
+    private static void ReportFilesLeftOut(
+        ImageKind kind, string folder, List<ContextEntry> left, HashSet<string> taken, Findings findings)
+    {
+        var ignored = IgnoredWholesale(folder).Except(taken);
+        var missed = left.Select(entry => entry.Path).Concat(ignored).Where(path => IsMeantForTheImage(kind, path));
+
+        // A folder from which nothing is copied gets one warning for all its files.
+        var outermost = missed.Select(path => WithParents(path).First(part => !taken.Contains(part)));
+        foreach (var path in outermost.Distinct().Order(StringComparer.Ordinal))
+        {
+            const string problem = "no COPY takes it, so it is not in the image";
+            if (kind == ImageKind.Kibana)
+            {
+                Remedy ways = "put settings in kibana.yml and other files in config/, or delete it";
+                findings.Refuse(path, null, problem, ways);
+                continue;
+            }
+
+            if (ProfilesSettings.IsOne(path))
+            {
+                ProfilesSettings.WarnIfUnused(folder, path, findings);
+                continue;
+            }
+
+            var remedy = path.Split('/')[0] == "config"
+                ? $"add to the Dockerfile: {kind.CopyConfig}"
+                : "move it into config/, or add a COPY to the Dockerfile";
+            findings.Warn(path, null, problem, remedy);
+        }
+    }
+
+    private static bool IsMeantForTheImage(ImageKind kind, string path)
+    {
+        var isReadForNodes = kind == ImageKind.Elasticsearch && path is PluginList.FileName or "base.lock.json";
+        return !isReadForNodes && !NotForTheImage().IsMatch(path);
+    }
+
+    // A .dockerignore with the line * also hides files that nobody meant to leave out.
+    private static IEnumerable<string> IgnoredWholesale(string folder)
+    {
+        var ignoresEverything = DockerIgnore.Read(folder).Ignores("any file");
+        if (!ignoresEverything) return [];
+
+        return new DirectoryInfo(folder).GetFileSystemInfos().Select(item => item.Name);
+    }
+
+    // This matches the files that the pipeline reads itself, notes, and the files of editors and tools.
+    [GeneratedRegex(@"^(Dockerfile|scan-exceptions\.json)\z|(^|/)(\.|Thumbs\.db\z)|(\.md|~)\z")]
+    private static partial Regex NotForTheImage();
+}

@@ -1,0 +1,26 @@
+using Quorum.Rollout;
+using Quorum.Rollout.Observing;
+using Quorum.Settings;
+
+namespace Quorum.Images;
+
+/// <summary>
+/// Adds to a goal the <c>node.attr</c> settings that its slots will have, so that a change can be refused before it
+/// begins.
+/// </summary>
+internal static class DeclaredAttributes
+{
+    public static Goal Add(Goal goal, QuorumSettings settings)
+    {
+        var image = new Lazy<PlannedAttributes>(() => PlannedImage.ReadSource(settings).Attributes);
+        var groups = settings.Infra.Slots.ToDictionary(slot => slot.Name, slot => slot.Attributes);
+        return new(goal.ClusterName, goal.Slots.Select(WithAttributes));
+
+        RollSlot WithAttributes(RollSlot slot)
+        {
+            if (!groups.TryGetValue(slot.Name, out var own)) return slot;
+
+            return slot with { Attributes = new(() => image.Value.With(own)) };
+        }
+    }
+}

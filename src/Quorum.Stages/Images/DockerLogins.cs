@@ -1,0 +1,134 @@
+using System.ComponentModel;
+using System.Diagnostics;
+using System.Text;
+using System.Text.Json;
+using Quorum.Foundation;
+
+namespace Quorum.Images;
+
+/// <summary>Finds logins where the docker command does. The engine keeps none, so each pull must bring its own.</summary>
+/// <param name="variable">Reads a variable of this process.</param>
+internal sealed class DockerLogins(Func<string, string?> variable)
+{
+    /// <summary>It holds the <c>auths</c> of a configuration, so a job need not write its login to a disk.</summary>
+    public const string Variable = "DOCKER_AUTH_CONFIG";
+
+    private const string HubServer = "https://index.docker.io/v1/";
+
+    /// <summary>A person may have to unlock a key chain.</summary>
+    private static readonly TimeSpan HelperLimit = TimeSpan.FromMinutes(1);
+
+    public static DockerLogins OfThisProcess { get; } = new(Environment.GetEnvironmentVariable);
+
+    public string ConfigurationFile
+    {
+        get
+        {
+            var home = Environment.GetFolderPath(Environment.SpecialFolder.UserProfile);
+            return Path.Combine(variable("DOCKER_CONFIG") ?? Path.Combine(home, ".docker"), "config.json");
+        }
+    }
+
+    public static string HowToLogIn(string host) =>
+        $"log in with docker login {host}, or give the workflows the secret {Variable}";
+
+    /// <returns>Null when there is no login for this registry.</returns>
+    /// <exception cref="StageException">The variable has the wrong form.</exception>
+    public async Task<DockerLogin?> FindAsync(string host, CancellationToken cancellation)
+    {
+        var server = ServerOf(host);
+        if (OfVariable(server) is { } given) return given;
+
+        try
+        {
+            var configuration = Parse<Configuration>(File.ReadAllText(ConfigurationFile));
+            var helper = configuration.CredHelpers?.GetValueOrDefault(server) ?? configuration.CredsStore;
+            return string.IsNullOrEmpty(helper) ? Stored(configuration, server) : await AskAsync(helper, server, cancellation);
+        }
+        catch (Exception error)
+            when (error is JsonException or FormatException or IOException or UnauthorizedAccessException or Win32Exception)
+        {
+            // A public image needs no login, and a registry that wants one says so.
+            return null;
+        }
+    }
+
+    private DockerLogin? OfVariable(string server)
+    {
+        var text = variable(Variable);
+        if (string.IsNullOrWhiteSpace(text)) return null;
+
+        try
+        {
+            return Stored(Parse<Configuration>(text), server);
+        }
+        catch (Exception error) when (error is JsonException or FormatException)
+        {
+            // The parser's message could quote the secret.
+            throw new StageException(
+                $"{Variable} is not a configuration of Docker.",
+                """set it to {"auths":{"HOST":{"auth":"LOGIN"}}}, where LOGIN is USER:PASSWORD in base64""");
+        }
+    }
+
+    private static DockerLogin? Stored(Configuration configuration, string server)
+    {
+        var entry = configuration.Auths?.FirstOrDefault(pair => ServerOf(pair.Key) == server).Value;
+        if (entry is null) return null;
+        if (!string.IsNullOrEmpty(entry.IdentityToken)) return Login(server, DockerLogin.TokenUser, entry.IdentityToken);
+        if (string.IsNullOrEmpty(entry.Auth)) return Login(server, entry.Username, entry.Password);
+
+        var parts = Encoding.UTF8.GetString(Convert.FromBase64String(entry.Auth)).Split(':', 2);
+        return parts is [var user, var password] ? Login(server, user, password) : throw new FormatException();
+    }
+
+    private static async Task<DockerLogin?> AskAsync(string helper, string server, CancellationToken cancellation)
+    {
+        var start = new ProcessStartInfo($"docker-credential-{helper}", "get")
+        {
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+        };
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        limit.CancelAfter(HelperLimit);
+        using var process = Process.Start(start)!;
+        try
+        {
+            await process.StandardInput.WriteAsync(server);
+            process.StandardInput.Close();
+            var answer = Parse<HelperAnswer>(await process.StandardOutput.ReadToEndAsync(limit.Token));
+            return Login(server, answer.Username, answer.Secret);
+        }
+        catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
+        {
+            return null;
+        }
+        finally
+        {
+            process.Kill();
+        }
+    }
+
+    private static DockerLogin? Login(string server, string? user, string? secret)
+    {
+        if (string.IsNullOrEmpty(user) || string.IsNullOrEmpty(secret)) return null;
+
+        Redaction.Shared.AddCredentials(user, secret);
+        return new(server, user, secret);
+    }
+
+    /// <summary>Older configurations name a registry by a URL, and Docker Hub has several names.</summary>
+    private static string ServerOf(string address)
+    {
+        var host = address.Split("://")[^1].Split('/')[0];
+        return host is "docker.io" or "index.docker.io" or "registry-1.docker.io" ? HubServer : host;
+    }
+
+    private static T Parse<T>(string json) => JsonSerializer.Deserialize<T>(json, JsonSerializerOptions.Web) ?? throw new JsonException();
+
+    private sealed record Configuration(Dictionary<string, Entry?>? Auths, Dictionary<string, string?>? CredHelpers, string? CredsStore);
+
+    private sealed record Entry(string? Auth, string? Username, string? Password, string? IdentityToken);
+
+    private sealed record HelperAnswer(string? Username, string? Secret);
+}

@@ -1,0 +1,244 @@
+using System.Text.RegularExpressions;
+using Quorum.Images.Config;
+
+namespace Quorum.Images;
+
+/// <summary>One instruction with its continued lines joined. Lines are counted from 1.</summary>
+internal sealed partial record Instruction(int Line, int LastLine, string Text)
+{
+    /// <summary>The paths that COPY or ADD takes from the context, written as words or as a JSON array.</summary>
+    public IEnumerable<string> Sources =>
+        Paths.SkipLast(1).Where(source => !source.Contains("://", StringComparison.Ordinal));
+
+    /// <summary>The destination of COPY or ADD. It is null for any other instruction.</summary>
+    public string? Target => Paths.LastOrDefault();
+
+    /// <summary>The image or stage that FROM or <c>COPY --from</c> names. It is null for any other instruction.</summary>
+    public string? Image => NamedImage().Match(Text) is { Success: true } found ? Unquoted(found.Groups["image"].Value) : null;
+
+    /// <summary>The text after the instruction's name.</summary>
+    public string Arguments => Text[(Text.IndexOf(' ') + 1)..].TrimStart();
+
+    /// <summary>The variables that ENV or ARG sets, also in the old form <c>ENV name value</c>.</summary>
+    public IEnumerable<(string Name, string Value)> Variables
+    {
+        get
+        {
+            if (!Is("ENV") && !Is("ARG")) return [];
+
+            var assignments = Assignment().Matches(Arguments);
+            return assignments.Select(found => (found.Groups["name"].Value, Unquoted(found.Groups["value"].Value)));
+        }
+    }
+
+    private IEnumerable<string> Paths
+    {
+        get
+        {
+            var words = Copy().Match(Text).Groups["words"].Value;
+            var pathPattern = JsonArray().IsMatch(words) ? Quoted() : Word();
+            return pathPattern.Matches(words).Select(word => Unquoted(word.Value));
+        }
+    }
+
+    public bool Is(string name) => Text.StartsWith(name + " ", StringComparison.OrdinalIgnoreCase);
+
+    private static string Unquoted(string word) => word.Trim('"', '\'');
+
+    [GeneratedRegex(@"^(COPY|ADD) +(?!.*(--from=|<<))(--\S+ +)*(?<words>.+)$", RegexOptions.IgnoreCase)]
+    private static partial Regex Copy();
+
+    [GeneratedRegex(@"^(FROM +(--\S+ +)*|COPY +(--\S+ +)*--from=)(?<image>\S+)", RegexOptions.IgnoreCase)]
+    private static partial Regex NamedImage();
+
+    [GeneratedRegex(@"^(?<name>[\w.-]+) +(?<value>.+)|\G *""?(?<name>[\w.-]+)""?=(?<value>(""(\\.|[^""\\])*""|'[^']*'|\\.|\S)*)")]
+    private static partial Regex Assignment();
+
+    [GeneratedRegex(@"^\[ *""")]
+    private static partial Regex JsonArray();
+
+    [GeneratedRegex(@"""[^""]*""")]
+    private static partial Regex Quoted();
+
+    [GeneratedRegex(@"\S+")]
+    private static partial Regex Word();
+}
+
+/// <summary>A Dockerfile as the engine's classic builder reads it.</summary>
+internal sealed partial class Dockerfile(string text)
+{
+    public const string PluginTool = "elasticsearch-plugin";
+
+    private List<Func<string, bool>>? _sources;
+
+    public List<Instruction> Instructions { get; } = [.. Join(text)];
+
+    /// <summary>
+    /// The instructions that make the image: first those of the stages that the last stage starts from, then its own.
+    /// </summary>
+    public List<Instruction> Final => field ??= ReadFinal();
+
+    /// <summary>The variables that ENV steps set, each with its last value and that step's line.</summary>
+    public List<Setting> Environment => field ??= ReadEnvironment();
+
+    /// <summary>Returns true when a COPY or ADD may take this path of the context.</summary>
+    public bool Copies(string path)
+    {
+        _sources ??= [.. Instructions.SelectMany(each => each.Sources).Select(Matcher)];
+        return _sources.Exists(takes => takes(path));
+    }
+
+    /// <summary>
+    /// Returns a test for the paths that a source of COPY names. A variable may stand for anything, and a malformed
+    /// pattern names no path.
+    /// </summary>
+    public static Func<string, bool> Matcher(string source)
+    {
+        var variableStart = source.IndexOf('$');
+        var glob = variableStart < 0 ? source : source[..variableStart] + "**";
+        try
+        {
+            var pattern = DockerIgnore.Pattern(glob);
+            return path => pattern?.IsMatch(path) ?? true;
+        }
+        catch (ArgumentException)
+        {
+            return _ => false;
+        }
+    }
+
+    /// <summary>
+    /// Returns the image that the last stage starts from. It follows earlier stages and fills in the build arguments.
+    /// </summary>
+    public (int Line, string Image) Base(IReadOnlyDictionary<string, string> arguments)
+    {
+        var values = GlobalArguments(arguments);
+        var stages = new Dictionary<string, (int, string)>(StringComparer.OrdinalIgnoreCase);
+        var last = (1, "");
+        foreach (var from in Instructions.Where(each => each.Is("FROM")))
+        {
+            var words = Words(from).ToList();
+            var image = Expand(words.FirstOrDefault(""), values);
+            last = stages.GetValueOrDefault(image, (from.Line, image));
+            if (words is [_, _, var name]) stages[name] = last;
+        }
+
+        return last;
+    }
+
+    /// <summary>Returns a word without its quotes, and with its variables filled in.</summary>
+    public static string Expand(string word, Dictionary<string, string> values)
+    {
+        return Variable().Replace(word.Trim('"', '\''), ValueOf);
+
+        string ValueOf(Match variable)
+        {
+            var value = values.GetValueOrDefault(variable.Groups["name"].Value);
+            return string.IsNullOrEmpty(value) ? variable.Groups["else"].Value : value;
+        }
+    }
+
+    /// <summary>
+    /// Returns the text with a step after the last FROM that installs the plugins. Without plugins there is no such
+    /// step, because a RUN needs an emulator to build for another platform.
+    /// </summary>
+    /// <param name="before">The steps that bring the plugins' files.</param>
+    public string Installing(IEnumerable<string> plugins, IEnumerable<string> before)
+    {
+        // Plugins that the Dockerfile installs are skipped, because the tool fails on one that is installed already.
+        var installed = Instructions
+            .Where(each => each.Is("RUN") && each.Text.Contains(PluginTool, StringComparison.Ordinal))
+            .SelectMany(each => each.Text.Split(' ', '"', '\'', ';'));
+        var wanted = string.Concat(plugins.Except(installed).Select(plugin => $", \"{plugin}\""));
+        if (wanted.Length == 0) return text;
+
+        var step = $"""RUN ["/usr/share/elasticsearch/bin/{PluginTool}", "install", "--batch"{wanted}]""";
+        return WithFirstSteps([.. before, step]);
+    }
+
+    /// <summary>Returns the text with these steps right after the last FROM.</summary>
+    public string WithFirstSteps(IEnumerable<string> steps)
+    {
+        var lastFrom = Instructions.Last(each => each.Is("FROM"));
+        var lines = text.Split('\n').ToList();
+        lines.InsertRange(lastFrom.LastLine, steps);
+        return string.Join('\n', lines);
+    }
+
+    private List<Setting> ReadEnvironment()
+    {
+        var values = GlobalArguments(new Dictionary<string, string>());
+        var environment = new OrderedDictionary<string, Setting>();
+        foreach (var step in Final)
+        {
+            foreach (var (name, value) in step.Variables)
+            {
+                values[name] = Expand(value, values);
+                if (step.Is("ENV")) environment[name] = new(step.Line, name, [values[name]], "");
+            }
+        }
+
+        return [.. environment.Values];
+    }
+
+    /// <summary>Returns the values of the ARG instructions at the top, which a FROM can use.</summary>
+    private Dictionary<string, string> GlobalArguments(IReadOnlyDictionary<string, string> given)
+    {
+        var values = new Dictionary<string, string>();
+        foreach (var declaration in Instructions.TakeWhile(each => each.Is("ARG")).SelectMany(Words))
+        {
+            var parts = declaration.Split('=', 2);
+            var name = parts[0];
+            var defaultValue = parts.ElementAtOrDefault(1) ?? "";
+            values[name] = given.GetValueOrDefault(name) ?? Expand(defaultValue, values);
+        }
+
+        return values;
+    }
+
+    private List<Instruction> ReadFinal()
+    {
+        var stages = new Dictionary<string, List<Instruction>>(StringComparer.OrdinalIgnoreCase);
+        List<Instruction> stage = [];
+        foreach (var instruction in Instructions.SkipWhile(each => !each.Is("FROM")))
+        {
+            if (instruction.Is("FROM"))
+            {
+                var words = Words(instruction).ToList();
+                stage = [.. stages.GetValueOrDefault(words.FirstOrDefault(""), [])];
+                if (words is [_, _, var name]) stages[name] = stage;
+            }
+
+            stage.Add(instruction);
+        }
+
+        return stage;
+    }
+
+    private static IEnumerable<string> Words(Instruction instruction) => instruction.Text
+        .Split(' ', StringSplitOptions.RemoveEmptyEntries)
+        .Skip(1)
+        .Where(word => !word.StartsWith('-'));
+
+    // Comments and blank lines between continued lines do not count.
+    private static IEnumerable<Instruction> Join(string text)
+    {
+        var first = 0;
+        var joined = "";
+        foreach (var (index, raw) in text.Split('\n').Index())
+        {
+            var line = raw.Replace('\t', ' ').TrimEnd();
+            if (line.Length == 0 || line.TrimStart().StartsWith('#')) continue;
+
+            if (joined.Length == 0) first = index + 1;
+            joined += line.TrimEnd('\\');
+            if (line.EndsWith('\\')) continue;
+
+            yield return new(first, index + 1, joined.Trim());
+            joined = "";
+        }
+    }
+
+    [GeneratedRegex(@"\$(?<name>\w+)|\$\{(?<name>\w+)(:-(?<else>[^}]*))?\}")]
+    private static partial Regex Variable();
+}

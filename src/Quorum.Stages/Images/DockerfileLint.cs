@@ -1,0 +1,54 @@
+using System.Text.RegularExpressions;
+
+namespace Quorum.Images;
+
+/// <summary>
+/// Finds mistakes before the build: what the engine's classic builder (the only one behind POST /build) would refuse late or misread
+/// silently, and what this image must not have, such as a root user. Without an engine nothing else would find them.
+/// </summary>
+public static class DockerfileLint
+{
+    private const string Known =
+        "ADD|ARG|CMD|COPY|ENTRYPOINT|ENV|EXPOSE|FROM|HEALTHCHECK|LABEL|MAINTAINER|ONBUILD|RUN|SHELL|STOPSIGNAL|USER|VOLUME|WORKDIR";
+
+    private const string ForBuildKit =
+        "mount|network|security|device|chmod|link|parents|exclude|checksum|keep-git-dir|unpack|start-interval";
+
+    private static readonly (string Pattern, string Problem, string Remedy)[] Rules =
+    [
+        ($@"^(?!({Known})\b)\S+", "is an unknown instruction", "correct the typing mistake, or end the line before it with a backslash"),
+        (@"^(?!CMD)\w+$", "is without arguments", "complete or delete it"),
+        ($@"^\w+ (--\S+ +)*--({ForBuildKit})\b", "needs BuildKit", "copy what it needs; a file keeps its execute bit"),
+        (@"^(RUN|COPY|ADD)\b.*?[\s;&|(]<<-?\s*[""']?[A-Z_]+", "is a here-document: it needs BuildKit", "COPY a file with the text"),
+        (@"\$\{?(BUILD|TARGET)(PLATFORM|OS|ARCH|VARIANT)\b", "is set by BuildKit only", "declare an ARG of your own and pass it"),
+        (@"^FROM (--\S+ +)*\S+:latest\b", "is a moving tag", "name a version and pin its digest in base.lock.json"),
+        (@"^(COPY|ADD) (--\S+ +)*[^\s[-]\S*$", "has a source and no target", "name the target as the last word"),
+    ];
+
+    /// <returns>E.g. <c>Dockerfile line 3: COPY --chmod needs BuildKit → …</c>.</returns>
+    public static IReadOnlyList<string> Check(string dockerfile, IReadOnlyList<ContextEntry> entries)
+    {
+        var findings = new List<string>();
+        var instructions = new Dockerfile(dockerfile).Instructions;
+        foreach (var instruction in instructions)
+        {
+            var (line, _, text) = instruction;
+            foreach (var (pattern, problem, remedy) in Rules)
+                if (Regex.Match(text, pattern, RegexOptions.IgnoreCase) is { Success: true } match) Add(line, $"{match} {problem}", remedy);
+            foreach (var source in instruction.Sources.Where(source => !source.Contains('$') && !Exists(source, entries)))
+                Add(line, $"{source}: no such file in the context after .dockerignore", "correct the path, or keep it with a \"!\" line");
+        }
+
+        var first = instructions.Find(each => !each.Is("ARG"));
+        if (first?.Is("FROM") != true) Add(first?.Line ?? 1, "FROM is missing", "only ARG may come before FROM");
+        var user = instructions.FindLast(each => each.Is("USER") || each.Is("FROM"));
+        if (user is not null && Regex.IsMatch(user.Text, @"^USER +(root|0)(:|$)", RegexOptions.IgnoreCase))
+            Add(user.Line, "the image would run as root", "end with USER 1000:0");
+        return findings;
+
+        void Add(int line, string problem, string remedy) => findings.Add($"Dockerfile line {line}: {problem} → {remedy}");
+    }
+
+    private static bool Exists(string source, IReadOnlyList<ContextEntry> entries) =>
+        entries.Select(entry => entry.Path).Any(Dockerfile.Matcher(source));
+}

@@ -1,0 +1,51 @@
+using Quorum.Input.Text;
+
+namespace Quorum.Images;
+
+/// <summary>
+/// The files that start a node. They come from this assembly, so that an update of Quorum updates them.
+/// </summary>
+public static class EntryPointFiles
+{
+    public const string Script = "quorum-entrypoint.sh";
+
+    /// <summary>Each file's name, with the SHA-256 of the copy that the first release gave to teams.</summary>
+    private static readonly (string Name, string Released)[] Files =
+    [
+        (Script, "29e14f5ecced61e251505a88578b9ee4d3a144d0f2a27f95d464fafdfdd44c62"),
+        ("NodeLock.java", "207d4d8ca1b65d4afa3c9f3ebf50f88b5f12c435bd406af0bea04d253b2c82e4"),
+    ];
+
+    public static byte[] Read(string name)
+    {
+        using var resource = typeof(EntryPointFiles).Assembly.GetManifestResourceStream($"Quorum.{name}")!;
+        var bytes = new byte[resource.Length];
+        resource.ReadExactly(bytes);
+        return bytes;
+    }
+
+    /// <summary>Adds the files that the Dockerfile copies. A copy that the team has edited is kept.</summary>
+    internal static BuildContext AddTo(BuildContext context, Dockerfile dockerfile, Findings findings)
+    {
+        var entries = context.Entries.ToDictionary(entry => entry.Path);
+        foreach (var (name, released) in Files.Where(file => dockerfile.Copies(file.Name)))
+        {
+            if (entries.TryGetValue(name, out var copy))
+            {
+                var isEdited = Convert.ToHexStringLower(copy.Sha256) != released;
+                if (isEdited)
+                {
+                    const string problem = "this copy is used instead of Quorum's and gets no updates";
+                    findings.Warn(name, null, problem, "delete it unless you need it");
+                    continue;
+                }
+
+                findings.Warn(name, null, "this copy is no longer used, because Quorum brings its own", "delete it");
+            }
+
+            entries[name] = new(name, ContextKind.File, executable: name == Script, "", Read(name));
+        }
+
+        return context with { Entries = [.. entries.Values.OrderBy(entry => entry.Path, StringComparer.Ordinal)] };
+    }
+}

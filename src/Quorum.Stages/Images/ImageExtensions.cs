@@ -1,0 +1,51 @@
+using Quorum.Pipeline;
+using Quorum.Registry;
+using Quorum.Roll;
+using Quorum.Running;
+
+namespace Quorum.Images;
+
+/// <summary>Lets the commands of a run share its images.</summary>
+internal static class ImageExtensions
+{
+    extension(StageContext context)
+    {
+        public DeployedImages DeployedImages => new(context.Aws.Ecs, context.Aws.Ssm, context.Settings);
+    }
+
+    extension(CommandRun run)
+    {
+        /// <summary>The previews of three stages share this image, so that its folder is read only once.</summary>
+        public PlannedImage Image => run.Results.Image ??= new(run.Context);
+    }
+
+    extension(RunResults results)
+    {
+        public PlannedImage? Image
+        {
+            get => results.Of<PlannedImage>();
+            set => results.Keep(value);
+        }
+
+        public BuiltImage? Built
+        {
+            get => results.Of<BuiltImage>();
+            set => results.Keep(value);
+        }
+
+        public PushedImage? Pushed
+        {
+            get => results.Of<PushedImage>();
+            set => results.Keep(value);
+        }
+
+        public HeldImage? Held
+        {
+            get => results.Of<HeldImage>();
+            set => results.Keep(value);
+        }
+    }
+}
+
+/// <summary>What the nodes run instead of the pushed image, because a rollback is in effect.</summary>
+internal sealed record HeldImage(PushedImage Image, string Version);

@@ -1,0 +1,204 @@
+using Quorum.Foundation;
+using Quorum.Images.Config;
+using Quorum.Input.Text;
+
+namespace Quorum.Images;
+
+/// <summary>
+/// Works out where COPY and ADD put the files of the context. Paths in the image have no leading slash here.
+/// </summary>
+internal sealed class ImageLayout
+{
+    /// <summary>Linux follows at most this many links on one path.</summary>
+    private const int MaxLinks = 40;
+
+    private readonly string _home;
+    private readonly BuildContext _context;
+    private readonly Dictionary<string, ContextEntry> _inContext;
+    private readonly Dictionary<string, ContextEntry> _inImage = [];
+    private readonly HashSet<ContextEntry> _brokenSources = [];
+    private readonly HashSet<string> _folders;
+
+    public ImageLayout(ImageKind kind, BuildContext context, Dockerfile dockerfile)
+    {
+        _home = kind.Home;
+        _folders = ["", "usr/local/bin", .. CopiedFiles.WithParents($"{_home}config/jvm.options.d")];
+        _context = context;
+        _inContext = context.Entries.ToDictionary(entry => entry.Path);
+
+        var workingFolder = _home;
+        var variables = new Dictionary<string, string>();
+        foreach (var step in dockerfile.Final)
+        {
+            foreach (var (name, value) in step.Variables) variables[name] = Dockerfile.Expand(value, variables);
+
+            if (step.Is("WORKDIR"))
+            {
+                workingFolder = Below(workingFolder, Dockerfile.Expand(step.Arguments, variables));
+                _folders.Add(workingFolder);
+            }
+
+            ApplyCopy(step, workingFolder, variables);
+        }
+    }
+
+    /// <summary>
+    /// Maps each file of the context to the names by which a node reads it, such as <c>config/elasticsearch.yml</c>.
+    /// </summary>
+    public ILookup<string, string> ConfigNames => field ??= FindConfigNames();
+
+    /// <summary>Returns the files that the image has under this name, in any folder.</summary>
+    public IEnumerable<ContextEntry> Named(string name) =>
+        _inImage.Where(each => Path.GetFileName(each.Key) == name).Select(each => each.Value);
+
+    /// <summary>
+    /// Reports the links that lead nowhere. COPY of a folder keeps its links as they are written, wherever they lead.
+    /// </summary>
+    /// <param name="root">The team's repository.</param>
+    public void CheckLinks(string root, Findings findings)
+    {
+        Remedy remedy = "put the files themselves here, or COPY them from this folder to that place";
+        foreach (var link in _brokenSources)
+        {
+            var problem = $"the link to {link.Target} leads to no file of the build context";
+            findings.Refuse(link.Path, null, problem, remedy);
+        }
+
+        foreach (var (place, link) in _inImage.Where(each => each.Value.Kind == ContextKind.Link))
+        {
+            if (ExistsInImage(place)) continue;
+
+            var problem = $"the link to {link.Target} leads to no file that the image gets from this folder";
+            if (LeadsToTeamsFile(link, root) || ConfigFolder.IsSettings(link.Path))
+                findings.Refuse(link.Path, null, problem, remedy);
+            else
+                findings.Warn(link.Path, null, problem, $"unless the base image has it, {remedy}");
+        }
+    }
+
+    private bool ExistsInImage(string place)
+    {
+        var end = Follow(place, _inImage);
+        return end is not null && (_inImage.ContainsKey(end) || _folders.Contains(end));
+    }
+
+    private bool LeadsToTeamsFile(ContextEntry link, string root)
+    {
+        var onThisMachine = Path.GetFullPath(Path.Combine(_context.Folder, link.Path, "..", link.Target));
+        if (!Path.Exists(onThisMachine)) return false;
+
+        return !Path.IsPathRooted(link.Target) || onThisMachine.StartsWith(root, StringComparison.Ordinal);
+    }
+
+    private ILookup<string, string> FindConfigNames()
+    {
+        var names =
+            from place in _inImage.Keys
+            where place.StartsWith($"{_home}config/", StringComparison.Ordinal)
+            let file = _inImage.GetValueOrDefault(Follow(place, _inImage) ?? "")
+            where file?.Kind == ContextKind.File
+            select (file.Path, Name: place[_home.Length..]);
+        return names.ToLookup(each => each.Path, each => each.Name);
+    }
+
+    /// <summary>Records what a COPY or ADD puts into the image. It ignores any other instruction.</summary>
+    private void ApplyCopy(Instruction step, string workingFolder, Dictionary<string, string> variables)
+    {
+        if (step.Target is not { } written) return;
+
+        var expanded = Dockerfile.Expand(written, variables);
+        var target = Below(workingFolder, expanded);
+        var isFolder = expanded.Split('/')[^1] is "" or ".";
+        if (isFolder) _folders.Add(target);
+
+        foreach (var source in step.Sources) Copy(Dockerfile.Expand(source, variables), target);
+    }
+
+    private void Copy(string source, string target)
+    {
+        var isWholeContext = source.Trim('.', '/').Length == 0;
+        if (isWholeContext)
+        {
+            CopyFolder("", target);
+            return;
+        }
+
+        var takes = Dockerfile.Matcher(source);
+        var named = _inContext.Keys.Where(takes).Select(path => CopiedFiles.WithParents(path).First(takes));
+        foreach (var path in named.Distinct()) CopyPath(path, target);
+    }
+
+    private void CopyPath(string path, string target)
+    {
+        // The engine follows a link that COPY names, but not out of the context.
+        var end = Follow(path, _inContext);
+        var entry = end is null ? null : _inContext.GetValueOrDefault(end);
+        if (entry is { Kind: ContextKind.File })
+        {
+            var place = _folders.Contains(target) ? Below(target, Path.GetFileName(path)) : target;
+            Put(place, entry);
+        }
+        else if (entry is not null || end == path)
+        {
+            CopyFolder($"{end}/", target);
+        }
+        else
+        {
+            _brokenSources.Add(_inContext[path]);
+        }
+    }
+
+    private void CopyFolder(string prefix, string target)
+    {
+        _folders.Add(target);
+        foreach (var entry in _context.Entries.Where(entry => entry.Path.StartsWith(prefix, StringComparison.Ordinal)))
+            Put(Below(target, entry.Path[prefix.Length..]), entry);
+    }
+
+    private void Put(string place, ContextEntry entry)
+    {
+        if (entry.Kind == ContextKind.Folder) _folders.Add(place);
+        else _inImage[place] = entry;
+    }
+
+    private static string Below(string folder, string path)
+    {
+        var joined = path.StartsWith('/') ? path : $"{folder}/{path}";
+        return Follow(joined, []) ?? "";
+    }
+
+    /// <returns>The path without links and dots, or null when it leads above the root or in a circle.</returns>
+    private static string? Follow(string path, Dictionary<string, ContextEntry> entries)
+    {
+        var done = new List<string>();
+        var left = new Stack<string>(Enumerable.Reverse(path.Split('/')));
+        var links = 0;
+        while (left.TryPop(out var part))
+        {
+            if (part is "" or ".") continue;
+
+            if (part == "..")
+            {
+                if (done.Count == 0) return null;
+
+                done.RemoveAt(done.Count - 1);
+                continue;
+            }
+
+            var entry = entries.GetValueOrDefault(string.Join('/', done.Append(part)));
+            if (entry is not { Kind: ContextKind.Link })
+            {
+                done.Add(part);
+                continue;
+            }
+
+            links++;
+            if (links > MaxLinks) return null;
+
+            if (entry.Target.StartsWith('/')) done.Clear();
+            foreach (var next in Enumerable.Reverse(entry.Target.Split('/'))) left.Push(next);
+        }
+
+        return string.Join('/', done);
+    }
+}

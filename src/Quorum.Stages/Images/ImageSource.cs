@@ -1,0 +1,200 @@
+using System.Text;
+using System.Text.RegularExpressions;
+using Quorum.Foundation;
+using Quorum.Images.Config;
+using Quorum.Input.Text;
+using Quorum.Rollout;
+using Quorum.Rollout.Observing;
+using Quorum.Settings;
+using Setting = Quorum.Images.Config.Setting;
+
+namespace Quorum.Images;
+
+/// <summary>
+/// A team's <c>images/elasticsearch</c> folder, checked and turned into the context that the engine receives.
+/// </summary>
+/// <param name="NotChecked">The settings of x-pack and other modules. There is no list to check their names.</param>
+public sealed partial record ImageSource(
+    BuildContext Context, IReadOnlyList<string> Warnings, IReadOnlyList<string> NotChecked)
+{
+    /// <summary>The <c>node.attr</c> settings of <c>elasticsearch.yml</c>.</summary>
+    internal PlannedAttributes Attributes { get; private init; } =
+        new(new Dictionary<string, string?>(), AreAll: false);
+
+    /// <summary>What the definitions in <c>cluster/</c> are held against.</summary>
+    internal NodeImage Node => new(Attributes, ConfigFiles, ConfigFilesAreAll);
+
+    private HashSet<string> ConfigFiles { get; init; } = [];
+
+    private bool ConfigFilesAreAll { get; init; }
+
+    /// <summary>The warnings and the unchecked names, as facts for the outcome of a stage.</summary>
+    public KeyValuePair<string, string>[] Facts =>
+    [
+        .. Warnings.Select(warning => KeyValuePair.Create(StageOutcome.Warning, warning)),
+        .. NotChecked.Select(name => KeyValuePair.Create("name not checked", name)),
+    ];
+
+    /// <exception cref="StageException">
+    /// Something would not build, would not start, or would do harm. The message has one line for each problem.
+    /// </exception>
+    public static ImageSource Read(QuorumSettings settings, PlannedNodes nodes)
+    {
+        var findings = new Findings();
+        var context = ProfilesSettings.Apply(BuildContext.Read(settings.ImageFolder), settings, findings);
+        var text = DockerfileText(context, findings);
+        var dockerfile = new Dockerfile(StartCommand.Complete(text, findings));
+
+        var kind = ImageKind.Elasticsearch;
+        context = EntryPointFiles.AddTo(WithRunnableScripts(context), dockerfile, findings);
+        var baseImage = CheckDockerfile(kind, text, context, settings, findings);
+
+        var version = ElasticsearchVersion.Parse(settings.ElasticsearchVersion);
+        var zips = new PluginZips(ZipsIn(context), baseMayHaveThem: !IsKnownBase(baseImage));
+        var plugins = PluginList.Read(settings.ImageFolder, settings.ElasticsearchVersion, zips, findings);
+        if (NeedsS3Plugin(settings, version, baseImage))
+            PluginList.AddS3(plugins, dockerfile.Instructions.Select(each => each.Text));
+
+        bool IsCopied(string path) => dockerfile.Copies(path) || zips.Used.Contains(path);
+        context = CopiedFiles.Select(kind, context, IsCopied, findings);
+        context = ConfigFolder.WithLinkedFiles(context);
+
+        var layout = new ImageLayout(kind, context, dockerfile);
+        layout.CheckLinks(settings.Root, findings);
+        StartCommand.Check(dockerfile, layout, findings);
+        StepReview.CheckSettings(dockerfile, nodes, findings);
+
+        var known = KnownSettings.For(version.Major, version.Minor);
+        var isStock = IsStock(baseImage, dockerfile);
+        var review = new SettingsReview(known, nodes, isStock, findings);
+        var config = new ConfigFolder(layout, review, nodes, findings) { SettingsPath = ProfilesSettings.PathOf(settings) };
+        context = config.Prepare(context, plugins, dockerfile.Environment);
+
+        var inForce = SettingInForce.Of(
+            config.SettingsSource, config.Settings, dockerfile.Environment, StepReview.SettingOf);
+        LoginSettings.Check(inForce, version.Major, findings);
+        findings.Require();
+
+        context = context.WithDockerfile(dockerfile.Installing(plugins, zips.CopySteps));
+        var notChecked = config.Settings.Select(setting => setting.Name).Where(known.TakesOnTrust);
+        return new(context, findings.Warnings, [.. notChecked])
+        {
+            Attributes = new(AttributesIn(config.Settings), AreAll: isStock),
+            ConfigFiles = [.. layout.ConfigNames.SelectMany(names => names)],
+            ConfigFilesAreAll = isStock && !dockerfile.Instructions.Exists(TakesOtherFiles),
+        };
+    }
+
+    /// <summary>Returns the Dockerfile's build arguments.</summary>
+    public static Dictionary<string, string> Arguments(QuorumSettings settings, string? baseDigest) => new()
+    {
+        ["BASE_IMAGE"] = baseDigest is null ? settings.BaseImage : $"{settings.BaseImage}@{baseDigest}",
+        ["ELASTICSEARCH_VERSION"] = settings.ElasticsearchVersion,
+    };
+
+    /// <summary>Checks what holds for the Dockerfile of either image.</summary>
+    /// <returns>The image that it starts from.</returns>
+    internal static string CheckDockerfile(
+        ImageKind kind, string text, BuildContext context, QuorumSettings settings, Findings findings)
+    {
+        foreach (var finding in DockerfileLint.Check(text, context.Entries)) findings.Refuse(finding);
+
+        var dockerfile = new Dockerfile(text);
+        var (fromLine, baseImage) = dockerfile.Base(Arguments(settings, baseDigest: null));
+        CheckBase(fromLine, baseImage, settings, findings);
+        StepReview.CheckSecrets(kind, dockerfile, findings);
+        return baseImage;
+    }
+
+    internal static BuildContext WithRunnableScripts(BuildContext context) =>
+        context with { Entries = [.. context.Entries.Select(Runnable)] };
+
+    internal static string DockerfileText(BuildContext context, Findings findings)
+    {
+        // The engine accepts Latin-1 in a comment, but it does not accept UTF-16, which has NUL bytes.
+        var hasNul = context.Dockerfile.Contains((byte)0);
+        var wrongEncoding = hasNul ? TextFile.WrongEncoding(context.Dockerfile) : null;
+        if (wrongEncoding is { } wrong)
+            findings.Refuse(BuildContext.DockerfileName, wrong.Line, wrong.Problem, "save the file as UTF-8");
+
+        // Without a readable Dockerfile, nothing else can be checked.
+        findings.Require();
+        return Encoding.UTF8.GetString(TextFile.WithoutMark(context.Dockerfile));
+    }
+
+    // Snapshots on an AWS account go to S3, which needs a plugin before 8.0. Only the official image gets it, because
+    // another base image may have it already, and installing it twice fails.
+    private static bool NeedsS3Plugin(QuorumSettings settings, ElasticsearchVersion version, string baseImage)
+    {
+        var isOfficial = baseImage.StartsWith(QuorumSettings.OfficialImages, StringComparison.Ordinal);
+        return settings.Cloud == CloudKind.Aws && version.Major < 8 && isOfficial;
+    }
+
+    private static Dictionary<string, bool> ZipsIn(BuildContext context) => context.Entries
+        .Where(entry => entry.Kind == ContextKind.File && PluginZips.IsZip(entry.Path))
+        .ToDictionary(entry => entry.Path, entry => entry.Content.StartsWith("PK"u8));
+
+    private static Dictionary<string, string?> AttributesIn(IEnumerable<Setting> settings)
+    {
+        const string prefix = "node.attr.";
+        return settings
+            .Where(setting => setting.Name.StartsWith(prefix, StringComparison.Ordinal))
+            .ToDictionary(setting => setting.Name[prefix.Length..], LiteralValue);
+    }
+
+    /// <returns>Null for a list, and for a value that only the node can fill in.</returns>
+    private static string? LiteralValue(Setting setting)
+    {
+        if (setting.Values is not [var value]) return null;
+
+        return value.Contains("${", StringComparison.Ordinal) ? null : value;
+    }
+
+    // A zip file or a commit from Windows loses a script's execute bit.
+    private static ContextEntry Runnable(ContextEntry entry)
+    {
+        var content = entry.Content.WithoutMark();
+        var isScript = content.StartsWith("#!"u8);
+        return isScript ? entry with { Executable = true, Content = content } : entry;
+    }
+
+    // If FROM had another version, an upgrade would be rolled out as a configuration change, and even be rolled back.
+    private static void CheckBase(int line, string baseImage, QuorumSettings settings, Findings findings)
+    {
+        Remedy remedy = "write ARG BASE_IMAGE and FROM ${BASE_IMAGE}";
+        var version = VersionTag().Match(baseImage);
+        if (version.Success && version.Value != settings.ElasticsearchVersion)
+        {
+            findings.Refuse(
+                BuildContext.DockerfileName,
+                line,
+                $"FROM has version {version.Value}, but ElasticsearchVersion is {settings.ElasticsearchVersion}",
+                $"{remedy}, and set ElasticsearchVersion to the version you want: "
+                    + $"the plan and the version rules go by it");
+        }
+        else if (baseImage.Length > 0 && baseImage != settings.BaseImage)
+        {
+            findings.Warn(
+                BuildContext.DockerfileName,
+                line,
+                $"FROM {baseImage} is built, not BaseImage with its pinned digest",
+                $"{remedy}, and set BaseImage");
+        }
+    }
+
+    /// <summary>Returns true when the image has only the folders and variables of Elastic's own image.</summary>
+    private static bool IsStock(string baseImage, Dockerfile dockerfile) =>
+        IsKnownBase(baseImage) && !dockerfile.Instructions.Exists(each => each.Is("RUN") || each.Is("ENV"));
+
+    private static bool IsKnownBase(string baseImage) =>
+        baseImage.Split(':')[0] + ":"
+            is QuorumSettings.OfficialImages or QuorumSettings.TestImages or QuorumSettings.SecureTestImages;
+
+    /// <summary>ADD unpacks archives and downloads, and COPY may take from another image.</summary>
+    private static bool TakesOtherFiles(Instruction step) =>
+        step.Is("ADD") || (step.Is("COPY") && step.Text.Contains("--from", StringComparison.OrdinalIgnoreCase));
+
+    // A tag such as 1.0.0 is a team's own numbering, not a version of Elasticsearch.
+    [GeneratedRegex(@"(?<=:v?)([5-9]|1[0-9])\.[0-9]+\.[0-9]+")]
+    private static partial Regex VersionTag();
+}

@@ -1,0 +1,95 @@
+using System.Text.Json.Nodes;
+using Amazon.ECR.Model;
+using Quorum.Clients.Changes;
+using Quorum.Foundation;
+using Quorum.Images.Registry;
+using Quorum.Registry;
+using Quorum.Running;
+
+namespace Quorum.Images;
+
+/// <summary>Sends a built image to its repository, and has ECR confirm each digest.</summary>
+/// <param name="uri">The address of the repository.</param>
+internal sealed class ImageUpload(
+    CommandRun run, BuiltImage built, string uri, EcrRepository repository, OciRegistry registry, RegistryLogin login)
+{
+    private static readonly TimeSpan ConfirmLimit = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan ConfirmPause = TimeSpan.FromSeconds(1);
+
+    /// <param name="done">Gets a few words for each thing that was pushed.</param>
+    public async Task<ImageDetail> RunAsync(List<string> done)
+    {
+        if (built.Digest is not null)
+        {
+            throw new StageException(
+                $"{uri}:{built.Tag} was in the registry when BuildImage looked and is gone now.",
+                "Run BuildImage and PushToEcr again: they rebuild it.");
+        }
+
+        // Docker uses no client of ours.
+        await run.Context.Aws.Changes.AnnounceAsync(Change.Prepares);
+
+        using var engine = built.Packed is null ? await new EngineFinder().DockerAsync(run.Cancellation) : null;
+        foreach (var part in built.Parts)
+        {
+            // An immutable tag stands for its input, so what another run has pushed is used as it is.
+            if (await repository.ImageAsync(part.Tag, run.Cancellation) is not null) continue;
+
+            var result = await PushAsync(part, engine);
+            await ConfirmAsync(part.Tag, result.Digest);
+            done.Add(built.Parts.Count > 1 ? $"{part.Platform}: {result.Describe()}" : result.Describe());
+        }
+
+        if (built.Parts.Count == 1) return await ConfirmAsync(built.Tag, digest: null);
+
+        done.Add($"one index over {string.Join(" and ", built.Parts.Select(part => part.Platform))}");
+        return await ConfirmAsync(built.Tag, await PushIndexAsync());
+    }
+
+    private async Task<PushResult> PushAsync(ImagePart part, DockerEngine? engine)
+    {
+        if (engine is null) return await registry.PushAsync(built.Packed!, part, run.Cancellation);
+
+        if (await SavedImage.IsNeededAsync(engine, uri, run.Cancellation))
+            return await SavedImage.PushAsync(engine, part, uri, login, run.Progress, run.Cancellation);
+
+        var pusher = new ImagePusher(engine, login, run.Context.Clock);
+        return await pusher.PushAsync(part.Name, uri, part.Tag, run.Progress, run.Cancellation);
+    }
+
+    /// <returns>The digest of the index.</returns>
+    private async Task<string> PushIndexAsync()
+    {
+        var manifests = new JsonArray();
+        foreach (var part in built.Parts)
+        {
+            var entry = (await registry.DescribeAsync(part.Tag, run.Cancellation))!;
+            entry["platform"] = new JsonObject { ["architecture"] = part.Architecture, ["os"] = "linux" };
+            manifests.Add(entry);
+        }
+
+        // Docker's media types and those of OCI cannot be mixed.
+        var isDockers = $"{manifests[0]!["mediaType"]}" == MediaTypes.DockerManifest;
+        var type = isDockers ? MediaTypes.DockerList : MediaTypes.Index;
+        var index = new JsonObject { ["schemaVersion"] = 2, ["mediaType"] = type, ["manifests"] = manifests };
+        return await registry.PutManifestAsync(built.Tag, index, run.Cancellation);
+    }
+
+    // Right after a write, ECR may still answer with the state before it.
+    private async Task<ImageDetail> ConfirmAsync(string tag, string? digest)
+    {
+        var wait = new Wait("ECR to list the image", ConfirmLimit, ConfirmPause, run.Context.Clock);
+        await foreach (var _ in wait.LooksAsync(run.Cancellation))
+        {
+            var image = await repository.ImageAsync(tag, run.Cancellation);
+            if (image is null) continue;
+            if (digest is null || digest == image.ImageDigest) return image;
+
+            throw new StageException(
+                $"{uri}:{tag}: {digest} was pushed, ECR has {image.ImageDigest}.",
+                "Run BuildImage and PushToEcr again: they use the existing image.");
+        }
+
+        throw new StageException($"{uri}:{tag} was pushed, and ECR still does not list it.", "Run PushToEcr again.");
+    }
+}

@@ -1,0 +1,84 @@
+using Quorum.Foundation;
+using Quorum.Images.Config;
+using Quorum.Input.Text;
+
+namespace Quorum.Images.Kibana;
+
+/// <summary>
+/// Finds the settings with which nobody could log in. Quorum reaches Kibana by plain HTTP, and its logins have
+/// passwords. A team that has put its own HTTPS in front says so in a comment, because no setting proves it.
+/// </summary>
+internal sealed class KibanaLogin(IReadOnlyList<SettingInForce> settings, TextFile file, Findings findings)
+{
+    private const string HttpsMark = "# reached by HTTPS";
+    private const string SecureCookies = "xpack.security.secureCookies", SameSite = "xpack.security.sameSiteCookies";
+    private const string Enabled = "xpack.security.enabled", Providers = "xpack.security.authc.providers";
+    private const string PublicUrl = "server.publicBaseUrl";
+
+    /// <summary>The settings that are also looked for in variables.</summary>
+    public static readonly string[] Names = [SecureCookies, SameSite, Enabled, PublicUrl];
+
+    public void Check()
+    {
+        var secureCookies = Find(SecureCookies);
+        if (secureCookies is { IsOn: true })
+            RefuseWithoutHttps(secureCookies, "leaves no login form over Quorum's plain HTTP", "delete it");
+        else if (Find(SameSite) is { Value: "None" } sameSite)
+            Refuse(sameSite, $"is None, which browsers accept only with {SecureCookies}", "delete it");
+
+        if (Find(Enabled) is { IsOff: true } enabled)
+            Refuse(enabled, "takes away the login page, which people and the health check need", "delete it");
+
+        var url = Find(PublicUrl);
+        if (Uri.TryCreate(url?.Value, UriKind.Absolute, out var address) && address.AbsolutePath != "/")
+            Refuse(url!, "has a path, but Kibana's pages are at /, so it does not start", "delete the path");
+
+        CheckProviders();
+    }
+
+    private void CheckProviders()
+    {
+        var given = settings.Where(setting => setting.IsAtOrBelow(Providers)).ToList();
+        if (given is [] or [{ Value: "" }]) return;
+
+        var types = EnabledTypes(given);
+        if (types.Contains("basic") || types.Contains("token")) return;
+
+        var whole = given[0] with { Name = Providers };
+        const string problem = "has no provider for passwords, so Quorum's logins get no login form";
+        Remedy remedy = $"add an enabled one, such as {Providers}.basic.passwords.order: 100";
+        if (types.Contains("anonymous")) findings.Warn(whole.File, whole.Line, $"{Providers} {problem}", remedy);
+        else RefuseWithoutHttps(whole, problem, remedy);
+    }
+
+    private static List<string> EnabledTypes(List<SettingInForce> given)
+    {
+        // The older form is a list of types.
+        if (given is [{ Name: Providers } list]) return [.. list.Value.Split(',')];
+
+        var types =
+            from setting in given
+            group setting by string.Join('.', setting.PartsBelow(Providers).Take(2)) into provider
+            where !provider.Any(setting => setting.IsOff && setting.PartsBelow(Providers) is [_, _, "enabled"])
+            select provider.Key.Split('.')[0];
+        return [.. types];
+    }
+
+    private void RefuseWithoutHttps(SettingInForce setting, string what, Remedy remedy)
+    {
+        if (file.Text.Contains(HttpsMark, StringComparison.OrdinalIgnoreCase))
+        {
+            Remedy useOwnAddress = $"log in at your own address; {Advice.To("Kibana")} is of no use with it";
+            findings.Warn(setting.File, setting.Line, $"{setting.Name} {what}", useOwnAddress);
+            return;
+        }
+
+        Remedy orSaySo = $"if people come through your own HTTPS load balancer, add to {file.Path}: {HttpsMark}";
+        Refuse(setting, what, $"{remedy}; or {orSaySo}");
+    }
+
+    private void Refuse(SettingInForce setting, string what, Remedy remedy) =>
+        findings.Refuse(setting.File, setting.Line, $"{setting.Name} {what}", remedy);
+
+    private SettingInForce? Find(string name) => settings.FirstOrDefault(setting => setting.Name == name);
+}

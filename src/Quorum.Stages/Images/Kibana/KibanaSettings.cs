@@ -1,0 +1,127 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+using Quorum.Foundation;
+using Quorum.Images.Config;
+using Quorum.Infra;
+using Quorum.Input.Text;
+
+namespace Quorum.Images.Kibana;
+
+/// <summary>Says what is wrong with the settings of <c>kibana.yml</c>, and with those that ENV steps give.</summary>
+/// <param name="variables">What the Dockerfile's ENV steps set.</param>
+internal sealed partial class KibanaSettings(int major, InfraConfig infra, IReadOnlyList<Setting> variables, Findings findings)
+{
+    private const string Port = "Quorum's tunnel and health check expect plain HTTP on port 5601 of the task's address";
+    private const string Root = "Quorum's tunnel and health check expect Kibana's pages at /, not below a path";
+    private const string Nodes = "Quorum connects Kibana to this cluster's nodes, with a service token and their CAs";
+
+    /// <summary>The settings that a team cannot choose, each with the reason.</summary>
+    private static readonly Dictionary<string, string> Quorums = new()
+    {
+        ["server.host"] = Port,
+        ["server.port"] = Port,
+        ["server.ssl.enabled"] = Port,
+        ["server.basePath"] = Root,
+        ["server.rewriteBasePath"] = Root,
+        ["elasticsearch.hosts"] = Nodes,
+        ["elasticsearch.username"] = Nodes,
+        ["elasticsearch.password"] = Nodes,
+        ["elasticsearch.serviceAccountToken"] = Nodes,
+        ["elasticsearch.ssl.certificateAuthorities"] = Nodes,
+    };
+
+    /// <returns>Null when the team may choose the setting.</returns>
+    public static string? WhyQuorums(string setting) =>
+        Quorums.FirstOrDefault(each => $"{setting}.".StartsWith($"{each.Key}.", StringComparison.Ordinal)).Value;
+
+    /// <param name="options">Options of Node.js, or a comment.</param>
+    public void CheckHeap(string file, int line, string options)
+    {
+        var heap = HeapOption().Match(options);
+        if (!heap.Success) return;
+
+        var size = int.Parse(heap.Groups["MiB"].Value, CultureInfo.InvariantCulture);
+        var memory = infra.KibanaMemory << 10;
+        if (size < memory) return;
+
+        var problem = $"a heap of {size} MiB does not fit the {memory} MiB of Kibana's task";
+        findings.Refuse(file, line, problem, "delete the option, so that Kibana sizes the heap; or raise kibanaMemory");
+    }
+
+    public void Check(TextFile file)
+    {
+        var settings = SettingsFile.Read(file, findings, ImageKind.Kibana);
+        foreach (var setting in settings.Where(setting => WhyQuorums(setting.Name) is null))
+            CheckValues(file.Path, setting);
+        SecretSettings.CheckComments(ImageKind.Kibana, file, findings);
+
+        var inForce = SettingInForce.Of(file.Path, settings, variables, SettingOf);
+        foreach (var setting in inForce) CheckName(setting);
+        foreach (var setting in inForce) CheckTimeout(setting);
+        new KibanaLogin(inForce, file, findings).Check();
+
+        foreach (var options in variables.Where(variable => variable.Name == "NODE_OPTIONS"))
+            CheckHeap(BuildContext.DockerfileName, options.Line, options.Values[0]);
+    }
+
+    // Elastic's start script reads a setting from a variable with its name in capitals, and underscores for dots.
+    private static string? SettingOf(string variable)
+    {
+        var names = Quorums.Keys.Concat(KibanaLogin.Names).Concat(RemovedSettings.Names);
+        return names.FirstOrDefault(name => name.Replace('.', '_').ToUpperInvariant() == variable);
+    }
+
+    private void CheckValues(string file, Setting setting)
+    {
+        if (SecretSettings.Report(ImageKind.Kibana, file, setting, findings)) return;
+
+        if (setting.Name.EndsWith(".encryptionKey", StringComparison.Ordinal))
+        {
+            var problem = $"{setting.Name} would be replaced by the key that Quorum keeps in SSM";
+            findings.Refuse(file, setting.Line, problem, ImageKind.Kibana.StoreSecret(setting.Name));
+            return;
+        }
+
+        foreach (var value in setting.Values)
+        {
+            SettingsReview.CheckPasted(file, setting, value, findings);
+
+            // Kibana leaves a name with a dot as it is, for an agent of Fleet to fill in.
+            var needed = SettingsFile.Placeholder().Matches(value)
+                .Select(found => found.Groups[1].Value)
+                .Where(name => !name.Contains('.'));
+            foreach (var name in needed.Except(variables.Select(variable => variable.Name)))
+            {
+                Remedy remedy = $"write the value itself, or {ImageKind.Kibana.StoreSecret(setting.Name)}";
+                findings.Refuse(file, setting.Line, $"Kibana's task has no variable ${{{name}}}", remedy);
+            }
+        }
+    }
+
+    private void CheckName(SettingInForce setting)
+    {
+        var reason = WhyQuorums(setting.Name);
+        if (reason is not null)
+            findings.Refuse(setting.File, setting.Line, $"{setting.Name} cannot be set: {reason}", "delete it");
+
+        var removal = RemovedSettings.Of(setting.Name);
+        if (removal is null) return;
+
+        var problem = $"{setting.Name} was removed in Kibana {removal.Major}, which does not start with it";
+        if (major >= removal.Major) findings.Refuse(setting.File, setting.Line, problem, removal.Instead);
+        else findings.Warn(setting.File, setting.Line, problem, $"before that upgrade, {removal.Instead}");
+    }
+
+    private void CheckTimeout(SettingInForce setting)
+    {
+        if (setting.Name != "elasticsearch.requestTimeout" || infra.KibanaCertificate == "") return;
+        if (!long.TryParse(setting.Value, CultureInfo.InvariantCulture, out var milliseconds)) return;
+        if (milliseconds <= infra.KibanaTimeout * 1000L) return;
+
+        var problem = $"the load balancer ends a request after {infra.KibanaTimeout} s, before this time is up";
+        findings.Warn(setting.File, setting.Line, problem, $"raise kibanaTimeout: {Advice.Docs("slow-dashboards")}");
+    }
+
+    [GeneratedRegex("^[^#]*--max[-_]old[-_]space[-_]size[= ](?<MiB>[0-9]{1,9})")]
+    private static partial Regex HeapOption();
+}

@@ -1,0 +1,152 @@
+using System.Text;
+using Quorum.Foundation;
+using Quorum.Images.Config;
+using Quorum.Input.Text;
+using Quorum.Rollout;
+using Quorum.Settings;
+
+namespace Quorum.Images.Kibana;
+
+/// <summary>
+/// Reads <c>images/kibana</c> with the parts that read Elasticsearch's folder. Every file is optional, and each one
+/// that is there is used or refused.
+/// </summary>
+internal static class KibanaSource
+{
+    public const string File = "kibana.yml", Script = "quorum-kibana.sh";
+
+    private const string InConfig = $"config/{File}";
+    private const string DockerfileName = BuildContext.DockerfileName;
+    private const string Beginning = "ARG BASE_IMAGE\nFROM ${BASE_IMAGE}";
+
+    private static readonly ImageKind Kind = ImageKind.Kibana;
+
+    /// <param name="settings">The settings for Kibana's image.</param>
+    /// <exception cref="StageException">
+    /// Kibana would not start, nobody could log in, a file would be ignored, or it holds a secret.
+    /// </exception>
+    public static ImageSource Read(QuorumSettings settings)
+    {
+        var findings = new Findings("images/kibana");
+        var context = ImageSource.WithRunnableScripts(BuildContext.ReadWhatIsThere(settings.ImageFolder));
+        var ownText = ImageSource.DockerfileText(context, findings).TrimEnd();
+        if (ownText.Length == 0) ownText = Beginning;
+
+        var ownSteps = new Dockerfile(ownText);
+        var file = ReadSettings(settings.ImageFolder, findings);
+        context = WithQuorumsFiles(context, file, findings);
+        ImageSource.CheckDockerfile(Kind, ownText, context, settings, findings);
+        CheckSteps(ownSteps, findings);
+
+        var text = WithQuorumsSteps(ownText, context, file);
+        var dockerfile = new Dockerfile(text);
+        context = CopiedFiles.Select(Kind, context, path => dockerfile.Copies(path) || path == file.Path, findings);
+        context = ConfigFolder.WithLinkedFiles(context);
+
+        var layout = new ImageLayout(Kind, context, dockerfile);
+        layout.CheckLinks(settings.Root, findings);
+
+        var major = ElasticsearchVersion.Parse(settings.ElasticsearchVersion).Major;
+        var review = new KibanaSettings(major, settings.Infra, ownSteps.Environment, findings);
+        foreach (var entry in context.Entries.Where(entry => entry.Kind == ContextKind.File))
+            CheckFile(entry, layout.ConfigNames[entry.Path], review, findings);
+
+        review.Check(file);
+        findings.Require();
+        return new(context.WithDockerfile(text), findings.Warnings, []);
+    }
+
+    /// <returns>The settings file. It is empty when there is none, or when it is refused.</returns>
+    private static TextFile ReadSettings(string folder, Findings findings)
+    {
+        var found = Array.FindAll([File, InConfig], path => System.IO.File.Exists(Path.Combine(folder, path)));
+        if (found is []) return new(File, "");
+
+        if (found.Length > 1)
+            findings.Refuse(InConfig, null, $"{File} is there twice", "keep all settings in one of the two");
+
+        // One byte past the limit is enough to refuse the file.
+        var content = new FileContent(() => System.IO.File.OpenRead(Path.Combine(folder, found[0])));
+        return TextFile.Read(found[0], content.Head(TextFile.MaxBytes + 1), findings) ?? new(found[0], "");
+    }
+
+    private static BuildContext WithQuorumsFiles(BuildContext context, TextFile file, Findings findings)
+    {
+        var entries = context.Entries.ToDictionary(entry => entry.Path);
+        if (entries.ContainsKey(Script))
+            findings.Refuse(Script, null, "Quorum uses its own entry point of this name", "delete it");
+
+        foreach (var path in (string[])[File, file.Path])
+            entries[path] = new(path, ContextKind.File, executable: false, "", Encoding.UTF8.GetBytes(file.Text));
+        entries[Script] = new(Script, ContextKind.File, executable: true, "", EntryPointFiles.Read($"Kibana.{Script}"));
+
+        // The engine needs a Dockerfile in the archive. Its text is filled in last.
+        entries.Remove(DockerfileName);
+        ContextEntry dockerfile = new(DockerfileName, ContextKind.File, executable: false, "", []);
+        return context with
+        {
+            Entries = [.. entries.Values.OrderBy(entry => entry.Path, StringComparer.Ordinal)],
+            ControlFiles = [dockerfile],
+        };
+    }
+
+    private static string WithQuorumsSteps(string ownText, BuildContext context, TextFile file)
+    {
+        var hasConfigFiles = context.Entries.Any(entry =>
+            entry.Kind != ContextKind.Folder
+            && entry.Path != file.Path
+            && entry.Path.StartsWith("config/", StringComparison.Ordinal));
+        var last = Encoding.UTF8.GetString(EntryPointFiles.Read($"Kibana.{DockerfileName}"));
+        return hasConfigFiles ? $"{ownText}\n{Kind.CopyConfig}\n{last}" : $"{ownText}\n{last}";
+    }
+
+    /// <summary>Refuses the team's steps that Quorum's last steps would undo.</summary>
+    private static void CheckSteps(Dockerfile dockerfile, Findings findings)
+    {
+        foreach (var step in dockerfile.Final)
+        {
+            if (step.Is("ENTRYPOINT") || step.Is("CMD"))
+            {
+                const string problem = "Quorum starts Kibana with its own entry point, so this step would be lost";
+                findings.Refuse(DockerfileName, step.Line, problem, $"delete it, and put settings in {File}");
+            }
+            else if (WritesSettings(step))
+            {
+                const string problem = $"Quorum copies {File} last, so what this step writes there would be lost";
+                findings.Refuse(DockerfileName, step.Line, problem, $"put the settings in images/kibana/{File}");
+            }
+        }
+    }
+
+    private static bool WritesSettings(Instruction step)
+    {
+        if (step.Is("RUN")) return step.Text.Contains(File, StringComparison.Ordinal);
+
+        var others = step.Sources.Where(source => source.TrimStart('.', '/') is not (File or InConfig));
+        return others.Any(source => Path.GetFileName(source) == File || Path.GetFileName(step.Target) == File);
+    }
+
+    /// <param name="names">The names by which Kibana reads the file.</param>
+    private static void CheckFile(ContextEntry entry, IEnumerable<string> names, KibanaSettings review, Findings findings)
+    {
+        if (entry.Path is File or InConfig or Script) return;
+
+        if (names.Any(LooksLikeSettings))
+        {
+            findings.Refuse(entry.Path, null, "Kibana does not take settings from this file", $"move them to {File}");
+            return;
+        }
+
+        ConfigFolder.CheckContent(Kind, entry, names, findings);
+        if (!names.Contains("config/node.options")) return;
+
+        var options = TextFile.Read(entry.Path, entry.Content.Head(TextFile.MaxBytes + 1), findings);
+        foreach (var (line, text) in options?.Lines ?? []) review.CheckHeap(entry.Path, line, text);
+    }
+
+    // The entry point writes quorum.yml.
+    private static bool LooksLikeSettings(string name) =>
+        name == "config/quorum.yml"
+        || (name.StartsWith("config/kibana.", StringComparison.Ordinal)
+            && Path.GetExtension(name) is ".yml" or ".yaml" or ".json");
+}

@@ -1,0 +1,50 @@
+namespace Quorum.Images;
+
+/// <summary>
+/// Finds and removes CRLF line endings. A clone on Windows or with core.autocrlf may have them, and a shell script
+/// with CRLF does not start.
+/// </summary>
+internal static class LineEndings
+{
+    /// <summary>A NUL byte within this many bytes makes a file binary. Git uses the same window.</summary>
+    private const int BinaryWindow = 8000;
+
+    private const byte Cr = (byte)'\r';
+
+    /// <summary>
+    /// Returns true for text that has CRLF. As in git, text has no NUL at its beginning and an LF after every CR.
+    /// </summary>
+    public static bool IsTextWithCrLf(Stream stream)
+    {
+        Span<byte> buffer = stackalloc byte[BinaryWindow];
+        var block = Next(stream, buffer);
+        if (block.Contains((byte)0)) return false;
+
+        var hasCr = false;
+        while (!block.IsEmpty)
+        {
+            var hasLoneCr = block[..^1].Count(Cr) != block.Count("\r\n"u8);
+            if (hasLoneCr) return false;
+
+            // A CR at the end of a block has its LF in the next byte of the stream.
+            if (block[^1] == Cr && stream.ReadByte() != '\n') return false;
+
+            hasCr |= block.Contains(Cr);
+            block = Next(stream, buffer);
+        }
+
+        return hasCr;
+    }
+
+    public static void CopyWithoutCr(Stream from, Stream to)
+    {
+        Span<byte> buffer = stackalloc byte[BinaryWindow];
+        while (Next(from, buffer) is { IsEmpty: false } block)
+        {
+            foreach (var part in block.Split(Cr)) to.Write(block[part]);
+        }
+    }
+
+    private static ReadOnlySpan<byte> Next(Stream stream, Span<byte> buffer) =>
+        buffer[..stream.ReadAtLeast(buffer, buffer.Length, throwOnEndOfStream: false)];
+}

@@ -1,0 +1,32 @@
+using System.Net;
+using Docker.DotNet.Handler.Abstractions;
+
+namespace Quorum.Images;
+
+/// <summary>
+/// Adds <c>tlsVerify=false</c> to a push to a loopback address. Podman needs it to use plain HTTP there, and Docker
+/// ignores it. Docker.DotNet has no such parameter, and an auth provider is its way to change a request.
+/// </summary>
+internal sealed class LoopbackPush : IAuthProvider
+{
+    public bool TlsEnabled => false;
+
+    /// <param name="registry">A host, with or without a port.</param>
+    public static bool IsLoopback(string registry) =>
+        IPEndPoint.TryParse(registry, out var host) && IPAddress.IsLoopback(host.Address);
+
+    public HttpMessageHandler ConfigureHandler(HttpMessageHandler handler) => new Handler(handler);
+
+    private sealed class Handler(HttpMessageHandler inner) : DelegatingHandler(inner)
+    {
+        protected override Task<HttpResponseMessage> SendAsync(
+            HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            var segments = request.RequestUri!.LocalPath.Split('/');
+            if (segments is ["", "images", var registry, _, .., "push"] && IsLoopback(registry))
+                request.RequestUri = new($"{request.RequestUri.AbsoluteUri}&tlsVerify=false");
+
+            return base.SendAsync(request, cancellationToken);
+        }
+    }
+}

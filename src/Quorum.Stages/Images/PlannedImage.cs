@@ -1,0 +1,100 @@
+using Quorum.Foundation;
+using Quorum.Images.Config;
+using Quorum.Images.Kibana;
+using Quorum.Pipeline;
+using Quorum.Registry;
+using Quorum.Roll;
+using Quorum.Settings;
+
+namespace Quorum.Images;
+
+/// <summary>The image that the repository describes: its folder, its tag, and whether the registry has it.</summary>
+internal sealed class PlannedImage(StageContext context, QuorumSettings settings)
+{
+    // The previews of three stages ask for the tag.
+    private string? _tag;
+
+    public PlannedImage(StageContext context) : this(context, context.Settings)
+    {
+    }
+
+    /// <summary>The settings of this image. Kibana's image has its own.</summary>
+    public QuorumSettings Settings => settings;
+
+    /// <summary>The image's folder, read once.</summary>
+    /// <exception cref="StageException">The folder is refused.</exception>
+    public ImageSource Source => field ??= settings.AreOfKibana ? KibanaSource.Read(settings) : ReadSource(settings);
+
+    /// <summary>Kibana's image, or null when the cluster has no Kibana.</summary>
+    public PlannedImage? Kibana =>
+        field ??= settings is { Kibana: true, AreOfKibana: false } ? new(context, BaseLock.KibanaOf(settings)) : null;
+
+    public static ImageSource ReadSource(QuorumSettings settings)
+    {
+        var slots = settings.Infra.Slots;
+        var largest = slots.Select(slot => slot.InstanceType).MaxBy(TaskDefinitionSpec.MemoryMiB)!;
+
+        // A group's own heap overrides that of the image, so such a group does not limit the image's heap.
+        var withImagesHeap = slots.Where(slot => slot.HeapMiB is null).Select(slot => slot.InstanceType);
+        var smallest = TaskDefinitionSpec.Smallest(withImagesHeap.DefaultIfEmpty(largest));
+
+        var allHaveRoles = slots.All(slot => slot.Roles.Count > 0);
+        var nodes = new PlannedNodes(smallest, TaskDefinitionSpec.MemoryMiB(smallest), allHaveRoles)
+        {
+            SmallestVolume = slots.Where(slot => slot.HoldsData).Min(slot => (int?)slot.VolumeSize),
+            ReindexFrom = settings.Cloud == CloudKind.Aws ? settings.Infra.ReindexFrom : null,
+        };
+        return ImageSource.Read(settings, nodes);
+    }
+
+    public string Name(string tag) => $"{settings.RepositoryName}:{tag}";
+
+    /// <summary>Returns the tag for the present input, and its digest when the registry has it.</summary>
+    /// <exception cref="StageException">The input is refused.</exception>
+    public async Task<(string Tag, string? Digest)> LookAsync(CancellationToken cancellation)
+    {
+        _tag ??= await TagAsync(cancellation, mustBePinned: settings.Cloud == CloudKind.Aws);
+        return (_tag, await DigestAsync(_tag, cancellation));
+    }
+
+    /// <summary>Returns null when the registry does not have this tag.</summary>
+    public async Task<string?> DigestAsync(string tag, CancellationToken cancellation)
+    {
+        var image = await new EcrRepository(context.Aws.Ecr, settings).ImageAsync(tag, cancellation);
+        return image?.ImageDigest;
+    }
+
+    /// <summary>Returns the tag for the present input, without asking a registry.</summary>
+    /// <param name="mustBePinned">False accepts a base image that is not pinned yet.</param>
+    public async Task<string> TagAsync(CancellationToken cancellation, bool mustBePinned = false)
+    {
+        using var input = await ReadAsync(mustBePinned, cancellation);
+        return input.Image.Tag;
+    }
+
+    public async Task<ImageInput> ReadAsync(bool mustBePinned, CancellationToken cancellation)
+    {
+        var files = Source.Context;
+        var baseDigest = BaseLock.Read(settings.Root).DigestOf(settings.BaseImage, mustBePinned);
+        var arguments = ImageSource.Arguments(settings, baseDigest);
+
+        // On an account only a Docker engine builds, but unchanged input must not require one.
+        // On the embedded AWS the tag tells whether the image was built or only packed.
+        var (engine, whyNoEngine) = settings.OnThisMachine
+            ? await new EngineFinder().FindAsync(settings, cancellation)
+            : (null, null);
+
+        var platforms = string.Join('+', settings.Platforms);
+        var tag = ContentTag.Compute(files, arguments, baseDigest, platforms, packed: whyNoEngine is not null);
+        return new(new(tag, files, baseDigest, ImagePart.Of(settings, tag)), arguments, engine, whyNoEngine);
+    }
+}
+
+/// <summary>Everything that goes into one build of an image.</summary>
+/// <param name="Engine">The Docker engine, if one had to be found for the tag.</param>
+/// <param name="WhyNoEngine">Why the files are only packed, for simulated nodes. It is null for a real build.</param>
+internal sealed record ImageInput(
+    BuiltImage Image, Dictionary<string, string> Arguments, DockerEngine? Engine, string? WhyNoEngine) : IDisposable
+{
+    public void Dispose() => Engine?.Dispose();
+}

@@ -1,0 +1,107 @@
+using System.Text;
+using Quorum.Foundation;
+using Quorum.Input.Text;
+using static Quorum.Images.EntryPointFiles;
+
+namespace Quorum.Images;
+
+/// <summary>Makes sure that ENTRYPOINT and CMD start a node through Quorum's entry point.</summary>
+internal static class StartCommand
+{
+    private const string File = BuildContext.DockerfileName;
+    private const string Place = $"/usr/local/bin/{Script}";
+    private const string CopyStep = $"COPY {Script} NodeLock.java /usr/local/bin/";
+    private const string EntryStep = $"""ENTRYPOINT ["{Place}"]""";
+    private const string Without = "a node has no TLS, bootstrap, keystore or volume guard";
+
+    /// <summary>This argument starts a node. With any other argument, the entry point only runs that command.</summary>
+    private const string Server = "eswrapper";
+
+    /// <summary>Only the entry point reads this variable, so it identifies a team's renamed copy of it.</summary>
+    private const string OwnVariable = "QUORUM_INITIAL_MASTER_NODES";
+
+    /// <returns>The text, with the missing steps added at its end.</returns>
+    public static string Complete(string text, Findings findings)
+    {
+        var dockerfile = new Dockerfile(text);
+        var missing = MissingSteps(dockerfile);
+        if (missing.Length == 0 || dockerfile.Final.Count == 0) return text;
+
+        Remedy remedy = $"add {string.Join(" and ", missing)}";
+        findings.Warn(File, null, $"Quorum's entry point is added, because without it {Without}", remedy);
+        return $"{text.TrimEnd()}\n{string.Join('\n', missing)}\n";
+    }
+
+    public static void Check(Dockerfile dockerfile, ImageLayout layout, Findings findings)
+    {
+        var entry = LastEntryPoint(dockerfile);
+        if (entry is null) return;
+
+        var command = CommandOf(entry, dockerfile);
+        var commandWords = command is null ? [] : Words(command);
+        var names = Words(entry).Concat(commandWords).Select(word => word.Split('/')[^1]).ToList();
+
+        var scriptIndex = names.FindIndex(name => IsQuorumsScript(name, layout));
+        if (scriptIndex >= 0) CheckArgument(names.ElementAtOrDefault(scriptIndex + 1), command ?? entry, findings);
+        else CheckOtherEntryPoint(entry, names, dockerfile, layout, findings);
+    }
+
+    private static Instruction? LastEntryPoint(Dockerfile dockerfile) =>
+        dockerfile.Final.FindLast(step => step.Is("ENTRYPOINT"));
+
+    private static string[] MissingSteps(Dockerfile dockerfile)
+    {
+        var entry = LastEntryPoint(dockerfile);
+        if (entry is null) return [CopyStep, EntryStep];
+        if (Words(entry).Contains(Place) && !dockerfile.Copies(Script)) return [CopyStep];
+        return [];
+    }
+
+    // An ENTRYPOINT takes a CMD only if it is written as a JSON array, and it drops the CMD of earlier stages.
+    private static Instruction? CommandOf(Instruction entry, Dockerfile dockerfile)
+    {
+        if (!entry.Arguments.StartsWith('[')) return null;
+
+        var stage = dockerfile.Final.FindLast(step => step.Is("FROM") && step.Line < entry.Line)!;
+        return dockerfile.Final.FindLast(step => step.Is("CMD") && step.Line > stage.Line);
+    }
+
+    private static bool IsQuorumsScript(string name, ImageLayout layout) =>
+        name == Script || layout.Named(name).Any(file => file.Path == Script);
+
+    private static void CheckArgument(string? argument, Instruction step, Findings findings)
+    {
+        if (argument is null or Server or "$@" or "$0") return;
+
+        findings.Refuse(
+            File,
+            step.Line,
+            $"Quorum's entry point gets another command than {Server}, so {Without}",
+            $"""write {EntryStep} and CMD ["{Server}"]""");
+    }
+
+    /// <summary>Checks an ENTRYPOINT that does not name Quorum's script, but may run it or be a copy of it.</summary>
+    /// <param name="names">The words of ENTRYPOINT and CMD, without their folders.</param>
+    private static void CheckOtherEntryPoint(
+        Instruction entry, List<string> names, Dockerfile dockerfile, ImageLayout layout, Findings findings)
+    {
+        var scripts = names
+            .SelectMany(layout.Named)
+            .Select(file => Encoding.UTF8.GetString(file.Content.Head(TextFile.MaxBytes)));
+        if (scripts.Any(script => script.Contains(OwnVariable, StringComparison.Ordinal))) return;
+
+        var isCopied = dockerfile.Copies(Script);
+        if (isCopied && scripts.Any(script => script.Contains(Script, StringComparison.Ordinal))) return;
+
+        var elasticsNames = names.Intersect(["docker-entrypoint.sh", "elasticsearch"]);
+        var runsElasticsScript = elasticsNames.Any(name => !layout.Named(name).Any());
+        Remedy remedy = $"write {CopyStep} and {EntryStep}, or end your own script with: exec {Place} {Server}";
+        if (isCopied && !runsElasticsScript)
+            findings.Warn(File, entry.Line, $"unless this ENTRYPOINT runs {Script}, {Without}", remedy);
+        else
+            findings.Refuse(File, entry.Line, $"this ENTRYPOINT does not run {Script}, so {Without}", remedy);
+    }
+
+    private static string[] Words(Instruction step) =>
+        step.Arguments.Split([.. " []\"',;\\"], StringSplitOptions.RemoveEmptyEntries);
+}

@@ -1,0 +1,98 @@
+using System.Text.RegularExpressions;
+using Quorum.Images.Config;
+using Quorum.Input.Text;
+
+namespace Quorum.Images;
+
+/// <summary>
+/// Checks the settings and secrets that a Dockerfile's own steps put into the image. No finding quotes a secret.
+/// </summary>
+internal static partial class StepReview
+{
+    private const string File = BuildContext.DockerfileName;
+
+    public static void CheckSecrets(ImageKind kind, Dockerfile dockerfile, Findings findings)
+    {
+        foreach (var step in dockerfile.Instructions) CheckKeystore(kind, step, findings);
+
+        foreach (var step in dockerfile.Final)
+        {
+            foreach (var (variable, value) in step.Variables)
+            {
+                var name = step.Is("ENV") ? SettingOf(variable) : null;
+                SecretSettings.Report(kind, File, new(step.Line, name ?? variable, [value], ""), findings);
+            }
+        }
+    }
+
+    /// <summary>Checks what the steps do to the settings of Elasticsearch.</summary>
+    public static void CheckSettings(Dockerfile dockerfile, PlannedNodes nodes, Findings findings)
+    {
+        foreach (var step in dockerfile.Final) CheckSettingsEdit(step, findings);
+        foreach (var variable in dockerfile.Environment) CheckVariable(variable, nodes, findings);
+    }
+
+    private static void CheckKeystore(ImageKind kind, Instruction step, Findings findings)
+    {
+        if (!step.Is("RUN") || !KeystoreAdd().IsMatch(step.Text)) return;
+
+        var problem = $"{kind.Name}-keystore add {SecretSettings.KeystoreIsLost(kind)}";
+        findings.Refuse(File, step.Line, problem, kind.StoreSecret());
+    }
+
+    private static void CheckSettingsEdit(Instruction step, Findings findings)
+    {
+        // A file that comes from the build context is checked with the config folder.
+        if (step.Sources.Any()) return;
+
+        var writesFiles = step.Is("RUN") || step.Is("COPY") || step.Is("ADD");
+        if (!writesFiles || !NamesSettings().IsMatch(step.Text)) return;
+
+        const string problem = "what this step does to elasticsearch.yml is not checked";
+        findings.Warn(File, step.Line, problem, $"put the settings in {SettingsFile.Path}");
+    }
+
+    private static void CheckVariable(Setting variable, PlannedNodes nodes, Findings findings)
+    {
+        // Elastic's entry point passes over an empty variable.
+        var name = SettingOf(variable.Name);
+        if (name is null || variable.Values is [""]) return;
+
+        var objection = PipelineSettings.Against(variable with { Name = name }, nodes);
+        if (nodes.SmallestVolume is { } volume && variable.Values is [var value])
+            objection ??= WatermarkFit.Against(name, value, volume);
+
+        if (objection is { Treatment: Treatment.Refused })
+            findings.Refuse(File, variable.Line, $"ENV {variable.Name} {objection.What}", objection.Remedy);
+
+        // Quorum writes its security settings into elasticsearch.yml, and a variable wins over that file.
+        var replacesSecurity = objection is { Treatment: Treatment.Ignored }
+            && name.StartsWith("xpack.security.", StringComparison.Ordinal)
+            && !name.EndsWith(".verification_mode", StringComparison.Ordinal)
+            && variable.Values is not ["true"];
+        if (!replacesSecurity) return;
+
+        var problem = $"ENV {variable.Name} replaces the TLS and logins that Quorum sets up, and would lock Quorum out";
+        findings.Refuse(File, variable.Line, problem, objection!.Remedy);
+    }
+
+    // Elastic's entry point reads a setting from a variable of the same name, or from ES_SETTING_ and the name in
+    // capitals. In that form, one underscore stands for a dot, and two stand for an underscore.
+    public static string? SettingOf(string variable)
+    {
+        const string prefix = "ES_SETTING_";
+        if (variable.StartsWith(prefix, StringComparison.Ordinal))
+        {
+            var parts = variable[prefix.Length..].ToLowerInvariant().Split("__");
+            return string.Join('_', parts.Select(part => part.Replace('_', '.')));
+        }
+
+        return variable.Contains('.') ? variable : null;
+    }
+
+    [GeneratedRegex(@"(elasticsearch|kibana)-keystore[""',\s]+(-[\w-]+[""',\s]+)*add\b")]
+    private static partial Regex KeystoreAdd();
+
+    [GeneratedRegex(@"\belasticsearch\.yml\b")]
+    private static partial Regex NamesSettings();
+}

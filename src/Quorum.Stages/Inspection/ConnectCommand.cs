@@ -1,0 +1,100 @@
+using Quorum.Access;
+using Quorum.Clients.Access;
+using Quorum.Cluster;
+using Quorum.Foundation;
+using Quorum.Pipeline;
+using Quorum.Running;
+using Quorum.Secrets;
+
+namespace Quorum.Inspection;
+
+/// <summary>Opens a port on 127.0.0.1 that leads to the private cluster, until Ctrl+C.</summary>
+/// <param name="ConnectAs">The application or person to act as. Null means the user who only looks.</param>
+internal sealed record ConnectCommand(string? ConnectPort, string? ConnectAs) : Command
+{
+    public override Effect Effect => Effect.Reads;
+
+    public override bool RunsUntilInterrupted => true;
+
+    /// <summary>A first request that this user may send.</summary>
+    private string FirstRequest => ConnectAs is null ? "_cluster/health?pretty" : "_search?pretty";
+
+    public override void Check() => ConnectOptions.ReadPort(ConnectPort, ConnectAs);
+
+    public override async Task<StageOutcome> RunAsync(CommandRun run)
+    {
+        var cluster = await run.ClusterAsync();
+        var port = ConnectOptions.ReadPort(ConnectPort, ConnectAs);
+        var login = ConnectAs is null
+            ? await cluster.LoginAsync(ClusterUse.Smoke, run.Cancellation)
+            : await cluster.Secrets.Logins.OfAccountAsync(ConnectAs, run.Cancellation);
+
+        var nodes = await cluster.NodesAsync(run.Cancellation);
+        if (nodes.Count == 0) throw new StageException("No slot has an instance yet.", Advice.Deploy);
+
+        if (cluster.ThroughSsm && !cluster.Connections.ByCommands)
+            return await ThroughTunnelAsync(run, cluster, nodes, login, port);
+        if (cluster.ThroughSsm || ConnectAs is not null)
+            return await ThroughProxyAsync(run, cluster, nodes, login, port);
+
+        var address = await cluster.Site.EndpointAsync(run.Cancellation) ?? nodes[0];
+        address = await EmbeddedNetwork.PublishAsync(run.Settings, address, run.Cancellation);
+        return StageOutcome.Unchanged(Name, $"the cluster is reached directly, at {address}")
+            .Advising(Advice.ListNodes)
+            .Advising($"to write and search documents: {Advice.FirstApplication}");
+    }
+
+    public override Task<StageOutcome> PreviewAsync(CommandRun run) =>
+        throw new StageException("Connect has no dry run; nothing was changed.", "without --dry-run it opens the port");
+
+    private async Task<StageOutcome> ThroughProxyAsync(
+        CommandRun run, ProvisionedCluster cluster, IReadOnlyList<Uri> nodes, ClusterLogin? login, int port)
+    {
+        using var proxy = await CurlProxy.StartAsync(run, cluster.Connections.Reach(login), nodes, port);
+
+        var way = cluster.ThroughSsm ? "through the bastion" : "directly";
+        var user = login?.User ?? "nobody (the cluster has no security)";
+        run.Output.Say($"Connected {way} as {user}. In another terminal:");
+        run.Output.Say($"  curl -K {proxy.OptionsFile} '{proxy.Address}{FirstRequest}'");
+        run.Output.Say("Ctrl+C ends it.");
+        await proxy.RunAsync(run.Cancellation);
+
+        var summary = $"closed after {proxy.Passed} requests";
+        return StageOutcome.Unchanged(Name, summary, ("Port", $"{port}"), ("User", login?.User ?? "none"));
+    }
+
+    private async Task<StageOutcome> ThroughTunnelAsync(
+        CommandRun run, ProvisionedCluster cluster, IReadOnlyList<Uri> nodes, ClusterLogin? login, int port)
+    {
+        var node = nodes[0];
+        var url = new Uri(node, FirstRequest);
+        var curl = login is null
+            ? $"curl --noproxy '*' --connect-to {node.Authority}:127.0.0.1:{port} '{url}'"
+            : login.Curl(url, await WriteCaAsync(run, login), run.Settings.Region, port, run.Settings.AwsCli);
+
+        var tunnels = run.Context.Tunnels;
+        using var forwarded = new ForwardedPort(
+            port, cancelled => tunnels.ConnectAsync(node.Host, cancelled), run.Output.Say);
+
+        // The tunnel has the port, so the proxy takes any other one.
+        var reach = cluster.Connections.Reach(login);
+        using var proxy = await CurlProxy.StartAsync(run, reach, nodes, LocalProxy.FreePort(port));
+
+        run.Output.Say($"Connected to {node.Host} by Session Manager. In another terminal:");
+        run.Output.Say($"  {curl}");
+        run.Output.Say("or, with Quorum logging in for you:");
+        run.Output.Say($"  curl -K {proxy.OptionsFile} '{CurlProxy.UsualAddress}/{FirstRequest}'");
+        run.Output.Say("Ctrl+C ends it.");
+        await Task.WhenAll(forwarded.RunAsync(run.Cancellation), proxy.RunAsync(run.Cancellation));
+
+        return StageOutcome.Unchanged(Name, "the session is ended", ("Port", $"{port}"), ("By", SessionPlugin.Name));
+    }
+
+    /// <returns>The file's path from the repository's root.</returns>
+    private static async Task<string> WriteCaAsync(CommandRun run, ClusterLogin login)
+    {
+        var file = TempFiles.PathOf(run.Settings, "ca.crt");
+        await File.WriteAllTextAsync(file, login.CaPem, run.Cancellation);
+        return Path.GetRelativePath(run.Settings.Root, file);
+    }
+}

@@ -1,0 +1,30 @@
+using Quorum.Access;
+using Quorum.Foundation;
+using Quorum.Roll;
+using Quorum.Secrets;
+using Quorum.Settings;
+
+namespace Quorum.Inspection;
+
+/// <summary>Reads the options that Connect and Kibana share.</summary>
+internal static class ConnectOptions
+{
+    /// <summary>Returns the port to open. Without a given one, that is the usual port, or any free one.</summary>
+    /// <exception cref="InputException">The port or the account's name is wrong.</exception>
+    public static int ReadPort(string? port, string? account, int usual = TaskDefinitionSpec.HttpPort)
+    {
+        var number = LocalProxy.FreePort(usual);
+        var problems = new List<InputProblem>();
+
+        var isPort = port is null
+            || (int.TryParse(port, out number) && number is >= Limits.MinPort and <= Limits.MaxPort);
+        if (!isPort)
+            problems.Add(new("ConnectPort", port!, $"expected a number from {Limits.MinPort} to {Limits.MaxPort}"));
+
+        var rightName = account is null ? null : Account.NameProblem(account);
+        if (rightName is not null) problems.Add(new("ConnectAs", account!, $"expected {rightName}"));
+
+        if (problems.Count > 0) throw new InputException(problems);
+        return number;
+    }
+}

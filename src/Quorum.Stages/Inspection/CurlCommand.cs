@@ -1,0 +1,89 @@
+using System.Text;
+using Quorum.Clients.Changes;
+using Quorum.Cluster;
+using Quorum.Foundation;
+using Quorum.Pipeline;
+using Quorum.Running;
+using Quorum.Secrets;
+
+namespace Quorum.Inspection;
+
+/// <summary>
+/// Sends one request and prints the answer. A read is a view. A write is locked, confirmed and recorded.
+/// </summary>
+internal sealed record CurlCommand(
+    string? CurlPath, string? CurlMethod, string? CurlBody, string? CurlAs, string? Confirm) : Command
+{
+    public override string Example => "/_cat/nodes";
+
+    public override bool PrintsData => true;
+
+    public override bool IsView => !CurlRequest.IsWrite(CurlMethod);
+
+    public override Effect Effect => IsView ? Effect.Reads : Effect.ChangesCluster;
+
+    /// <summary>One request cannot be half done, and its body must not be kept.</summary>
+    public override bool IsRecorded => false;
+
+    // The body may come from a pipe, which can be read only once.
+    private CurlRequest Request => field ??= CurlRequest.Read(CurlPath, CurlMethod, CurlBody);
+
+    public override void Check() => CurlRequest.Check(CurlMethod, CurlBody, CurlAs);
+
+    public override async Task<StageOutcome> RunAsync(CommandRun run)
+    {
+        var cluster = await run.ClusterAsync();
+        var curl = new CurlClient(cluster);
+        var login = await curl.LoginAsync(CurlAs, run.Cancellation);
+        if (!IsView) return await WriteAsync(run, cluster, login);
+
+        var answer = await curl.ReadAsync(Request, login, run.Cancellation);
+        run.Output.Print(answer.TrimEnd());
+        return StageOutcome.Unchanged(Name, "");
+    }
+
+    public override async Task<StageOutcome> PreviewAsync(CommandRun run)
+    {
+        if (IsView) return await RunAsync(run);
+
+        var login = await new CurlClient(await run.ClusterAsync()).LoginAsync(CurlAs, run.Cancellation);
+        return StageOutcome.Planned(Name, $"would send {Describe(login)}");
+    }
+
+    private async Task<StageOutcome> WriteAsync(CommandRun run, ProvisionedCluster cluster, ClusterLogin? login)
+    {
+        // The remedy does not repeat the command, because that has the body, and a failure is kept in the report.
+        if (!run.Settings.Consent.Confirms(Confirm))
+        {
+            if (Request.IsSearch)
+                throw new StageException(
+                    $"Nothing was sent: {Request} counts as a write, by its method.",
+                    "leave out --curl-method: a search works as a GET with the same body");
+
+            throw new StageException(
+                $"Nothing was sent: {Request} changes the cluster, and --confirm does not give its name.",
+                $"add --confirm {run.Settings.ClusterName} to the command");
+        }
+
+        // The record comes first, so that a write whose answer is lost has one too. SSM keeps its time and its sender.
+        await run.Context.Records.WriteAsync(RecordName.Curl, Describe(login), run.Cancellation);
+
+        var answer = await new CurlClient(cluster).SendAsync(Request, login, run.Cancellation);
+        run.Output.Print(Encoding.UTF8.GetString(answer.Bytes).TrimEnd());
+
+        var status = (int)answer.Status;
+        if (status < 300) return StageOutcome.Changed(Name, $"sent {Describe(login)}: {status}");
+
+        // The failure leaves Elasticsearch's reason out, because that may quote the body.
+        throw new StageException(
+            $"Elasticsearch refused {Describe(login)}: {status} {answer.Error().Type}.",
+            "its answer above says why; correct the request or --curl-as");
+    }
+
+    private string Describe(ClusterLogin? login)
+    {
+        var size = Request.Body is null ? "" : $" with {Request.Body.Length} bytes";
+        var user = login is null ? "" : $" as {login.User}";
+        return Redaction.Shared.Apply($"{Request}{size}{user}");
+    }
+}

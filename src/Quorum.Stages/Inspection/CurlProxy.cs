@@ -1,0 +1,68 @@
+using Quorum.Access;
+using Quorum.Running;
+
+namespace Quorum.Inspection;
+
+/// <summary>
+/// A proxy to the cluster, and the file of options with which curl may use it. With that file the usual address leads
+/// to the proxy, whatever its port. So the manual's commands work on every way of access.
+/// </summary>
+internal sealed class CurlProxy : IDisposable
+{
+    public const string UsualAddress = "127.0.0.1:9200";
+
+    private readonly HttpMessageInvoker _http;
+    private readonly LocalProxy _proxy;
+    private readonly string _root;
+    private string? _file;
+
+    private CurlProxy(string root, HttpMessageHandler cluster, IReadOnlyList<Uri> nodes, int port)
+    {
+        _root = root;
+        _http = new(cluster);
+        _proxy = new(_http, nodes, port);
+    }
+
+    /// <summary>The file's path from the repository's root. Whoever may read the file may use the port.</summary>
+    public string OptionsFile => Path.GetRelativePath(_root, _file!);
+
+    public Uri Address => _proxy.Address;
+
+    public int Passed => _proxy.Passed;
+
+    private string Options => $"""
+        header = "{LocalProxy.TokenHeader}: {_proxy.Token}"
+        header = "Host: {Address.Authority}"
+        noproxy = "127.0.0.1"
+        connect-to = "{UsualAddress}:{Address.Authority}"
+
+        """;
+
+    /// <exception cref="Foundation.StageException">The port is taken.</exception>
+    public static async Task<CurlProxy> StartAsync(
+        CommandRun run, HttpMessageHandler cluster, IReadOnlyList<Uri> nodes, int port)
+    {
+        var proxy = new CurlProxy(run.Settings.Root, cluster, nodes, port);
+        try
+        {
+            proxy._proxy.Start();
+            proxy._file = await TempFiles.WriteSecretAsync(
+                run.Settings, "connect.curl", proxy.Options, run.Cancellation);
+            return proxy;
+        }
+        catch
+        {
+            proxy.Dispose();
+            throw;
+        }
+    }
+
+    public Task RunAsync(CancellationToken cancellation) => _proxy.RunAsync(cancellation);
+
+    public void Dispose()
+    {
+        if (_file is not null) File.Delete(_file);
+        _proxy.Dispose();
+        _http.Dispose();
+    }
+}

@@ -1,0 +1,261 @@
+using Quorum.Clients.Access;
+using Quorum.Clients.Aws;
+using Quorum.Foundation;
+using Quorum.Images;
+using Quorum.Infra.Kibana;
+using Quorum.Pipeline;
+using Quorum.Roll;
+using Quorum.Rollout;
+using Quorum.Running;
+using Quorum.Secrets;
+using Quorum.Smoke;
+using Quorum.Stack.Graph;
+
+namespace Quorum.Kibana;
+
+/// <summary>A cluster's Kibana. It changes only after the nodes have, and it never touches them.</summary>
+internal sealed class ClusterKibana(StageContext context, ProvisionedCluster cluster)
+{
+    private const string Allocation = "cluster.routing.allocation.enable";
+
+    public KibanaService Service { get; } = new(context.Aws.Ecs, context.Settings.EcsClusterName, context.Clock);
+
+    private KibanaOutputs Place => cluster.Infra.Kibana!;
+
+    private KibanaAddress Address => new(context.Aws, cluster.Infra, Service, context.Clock);
+
+    /// <summary>
+    /// Checks before the roll that Kibana can use the team's secrets and get its first token. The token is made after
+    /// the roll, and only a tunnel can carry it.
+    /// </summary>
+    /// <exception cref="StageException">Kibana needs a token, and there is no tunnel.</exception>
+    public async Task RequireWayAsync(CancellationToken cancellation)
+    {
+        await KeystoreAsync(cancellation);
+        await Address.RequireFitAsync(cancellation);
+        if (!cluster.ThroughSsm) return;
+
+        var superuser = await cluster.LoginAsync(ClusterUse.Admin, cancellation);
+        if (superuser is null || !cluster.Connections.ByCommands) return;
+
+        var folder = $"{cluster.Infra.ParameterPath}/{KibanaComponent.Name}/tokens";
+        var tokens = await cluster.Secrets.Store.NamesAsync(folder, cancellation);
+        if (tokens.Any()) return;
+
+        var isTurnedOff = context.Settings.SessionPlugin == SessionPlugin.None;
+        var why = isTurnedOff
+            ? $"SessionPlugin is {SessionPlugin.None}"
+            : await context.Tunnels.WhyNoneAsync(cancellation);
+        if (why is null) return;
+
+        throw new StageException(
+            $"No slot was touched, because Kibana needs a tunnel for its service token: {why}.",
+            $"use {SessionPlugin.Name} {SessionPlugin.Supported} or newer, then {Advice.Again}\n"
+                + $"see {Advice.Docs("access")}");
+    }
+
+    /// <summary>Brings Kibana to this task, with working secrets and the present CAs.</summary>
+    /// <exception cref="UndoneException">It may not start yet, or does not become healthy.</exception>
+    public Task<StageOutcome> DeployAsync(
+        KibanaTask task, IProgress<StageProgress> progress, CancellationToken cancellation) =>
+        UndoneException.OnFailureAsync("Kibana is not deployed", BringToAsync(task, progress, cancellation));
+
+    private async Task<StageOutcome> BringToAsync(
+        KibanaTask task, IProgress<StageProgress> progress, CancellationToken cancellation)
+    {
+        var before = await Service.ReadAsync(cancellation);
+        var secrets = await SecretsAsync(cancellation);
+        var own = await secrets.EnsureAsync(cancellation);
+        var keystore = await KeystoreAsync(cancellation);
+        var parameters = own.Concat(keystore.Variables).ToDictionary();
+        task = task with { SecretVersions = keystore.Fingerprint };
+
+        var present = before.Service?.TaskDefinition;
+        var revision = await FindOrRegisterAsync(task, parameters, present, cancellation);
+
+        var outcome = StageOutcome.Unchanged(
+            KibanaComponent.Name, "", ("version", task.Version), ("revision", revision.Split('/')[^1]));
+        var mustStart = revision != present || before.Trouble is not null || before.Left.Count() > 1;
+        if (mustStart || !Place.TargetGroups.All(before.HasJoined) || !before.HasSubnetsOf(Place))
+        {
+            await StartAsync(task.Version, revision, before, progress, cancellation);
+            outcome = outcome with { Result = StageResult.Changed, Summary = $"{task.Version} started" };
+            if (Place.TargetGroups is []) outcome = outcome.Advising(Advice.To("Kibana"));
+        }
+
+        await secrets.RetireAsync(parameters.Values, cancellation);
+        await Address.WaitAsync(cancellation);
+        return await Address.TellAsync(outcome, context.Settings, cancellation);
+    }
+
+    private async Task<string> FindOrRegisterAsync(
+        KibanaTask task,
+        IReadOnlyDictionary<string, string> parameters,
+        string? present,
+        CancellationToken cancellation)
+    {
+        var login = await cluster.LoginAsync(ClusterUse.Admin, cancellation);
+        var wanted = task.Definition(context.Settings, cluster.Infra, parameters, login?.CaPem);
+        var definitions = new TaskDefinitions(context.Aws.Ecs, context.EcsCluster);
+        return await AwsFailures.Explain(
+            "Kibana's task definition could not be registered", KibanaState.Rights,
+            async () => await definitions.FindAsync(wanted, present, cancellation)
+                ?? await definitions.RegisterAsync(wanted, cancellation));
+    }
+
+    private async Task StartAsync(
+        string version,
+        string revision,
+        KibanaState before,
+        IProgress<StageProgress> progress,
+        CancellationToken cancellation)
+    {
+        if (before.Runs?.Version != version)
+        {
+            await RequireReadyAsync(version, cancellation);
+
+            // Two versions side by side can lose saved objects.
+            if (before.Left.Any())
+                progress.Report(new(KibanaComponent.Name, "stopping", Detail: before.Runs?.Version ?? ""));
+            await Service.StopAsync(cancellation);
+        }
+
+        progress.Report(new(KibanaComponent.Name, "starting", Detail: version));
+        await Service.RunAsync(revision, Place, cancellation, whenHealthy: () => Address.WaitAsync(cancellation));
+        progress.Report(new(KibanaComponent.Name, "healthy"));
+    }
+
+    /// <summary>
+    /// Redeploys Kibana with its present image, after its secrets or the CAs have changed. It does nothing when
+    /// Kibana is not deployed.
+    /// </summary>
+    public async Task RenewAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
+    {
+        var seen = await Service.ReadAsync(cancellation);
+        if (seen.Runs is not null) await BringToAsync(seen.Runs, progress, cancellation);
+    }
+
+    /// <summary>
+    /// Adds a service token. Kibana takes it at the next <see cref="RenewAsync"/>, and uses the former one until
+    /// then.
+    /// </summary>
+    public async Task AddTokenAsync(CancellationToken cancellation)
+    {
+        var secrets = await SecretsAsync(cancellation);
+        await secrets.AddTokenAsync(cancellation);
+    }
+
+    public async Task<string> StatusAsync(CancellationToken cancellation)
+    {
+        var seen = await Service.ReadAsync(cancellation);
+        if (seen.Trouble is not null) return $"{seen}: {KibanaService.Logs}";
+        if (await Address.TroubleAsync(seen, cancellation) is { } trouble) return $"{seen}, but {trouble}: {Address.Cure}";
+
+        return seen.Runs is { Url: { } url, TargetGroups: not [] } ? $"{seen}, at {url}" : $"{seen}";
+    }
+
+    /// <param name="version">The version that the nodes should have.</param>
+    public async Task<CheckResult> CheckAsync(string version, CancellationToken cancellation)
+    {
+        var seen = await Service.ReadAsync(cancellation);
+        if (seen.Trouble is null && await Address.TroubleAsync(seen, cancellation) is { } trouble)
+            return CheckResult.Of(KibanaComponent.Name, $"{Address.Cure}", [Smoke.Finding.Fail(trouble)]);
+
+        var finding = Judge(seen, version);
+        return CheckResult.Of(
+            KibanaComponent.Name, $"{KibanaService.Logs} tells why; {Advice.Deploy} starts it again", [finding]);
+    }
+
+    /// <summary>Says what a deployment would do to Kibana. It changes nothing.</summary>
+    /// <param name="cluster">Null when nothing is provisioned.</param>
+    /// <returns>Null when it would do nothing.</returns>
+    public static async Task<string?> PlanAsync(
+        StageContext context, ProvisionedCluster? cluster, PlannedImage build, CancellationToken cancellation)
+    {
+        var seen = cluster?.Kibana is { } kibana ? await kibana.Service.ReadAsync(cancellation) : null;
+        var version = context.Settings.ElasticsearchVersion;
+        if (build.Kibana is null)
+            return seen is null ? null : "stop it and remove its service; its indices and keys stay";
+
+        // The role that plans has no right on Kibana's repository until Kibana is deployed.
+        if (seen?.Runs is not { } runs) return $"start {version} after the roll";
+
+        var (_, digest) = await build.Kibana.LookAsync(cancellation);
+        if (runs.Version != version)
+            return $"after the snapshot and the roll, stop {runs.Version}, then start {version}";
+
+        if (runs.Image.Split('@')[^1] != digest)
+            return "after the roll, start a task with the new image, then stop the former one";
+
+        if (runs.MemoryGiB != context.Settings.Infra.KibanaMemory)
+            return $"start a task with {context.Settings.Infra.KibanaMemory} GiB, then stop the one with {runs.MemoryGiB} GiB";
+
+        var running = cluster!.Kibana!;
+        if (await running.HaveSecretsChangedAsync(runs, cancellation))
+            return "after the roll, start a task with the changed secrets, then stop the former one";
+
+        var place = running.Place;
+        var keepsAddress = place.HasAddressOf(context.Settings.Infra) && runs.IsAt(place) && place.TargetGroups.All(seen.HasJoined);
+        if (!keepsAddress) return "start a task for the changed address, then stop the former one";
+
+        var getsNewZone = context.Settings.Infra.Zones.Except(cluster!.Infra.Zones).Any();
+        if (getsNewZone || !seen.HasSubnetsOf(place)) return "after the roll, start a task in the new subnets, then stop the former one";
+
+        return seen.Trouble is { } trouble ? $"start it again after the roll: {trouble}" : null;
+    }
+
+    private async Task<bool> HaveSecretsChangedAsync(KibanaTask running, CancellationToken cancellation)
+    {
+        try
+        {
+            var keystore = await KeystoreAsync(cancellation);
+            return keystore.Fingerprint != running.SecretVersions;
+        }
+        catch (StageException error) when (error.InnerException is RefusedPortException)
+        {
+            // The nightly role may not list Kibana's parameters, because the same call can read them.
+            return false;
+        }
+    }
+
+    private Task<KibanaKeystore> KeystoreAsync(CancellationToken cancellation) =>
+        KibanaKeystore.ReadAsync(cluster.Secrets.Store, cluster.Secrets.Names, cancellation);
+
+    private static Smoke.Finding Judge(KibanaState seen, string version)
+    {
+        if (seen.Trouble is { } trouble) return Smoke.Finding.Fail(trouble);
+        if (seen.Runs?.Version != version) return Smoke.Finding.Fail($"it runs {seen.Runs?.Version}, not {version}");
+
+        var groups = seen.Runs.TargetGroups.Where(seen.HasJoined).Select(TargetGroupReader.NameOf).ToList();
+        return Smoke.Finding.Pass(groups is [] ? $"{seen}" : $"{seen}, also as a target of {Words.List(groups)}");
+    }
+
+    private async Task RequireReadyAsync(string version, CancellationToken cancellation)
+    {
+        var client = await cluster.ClientAsync(ClusterUse.Deploy, cancellation);
+        var nodes = await client.NodesAsync(cancellation);
+        var needed = ElasticsearchVersion.Parse(version);
+        var ready = nodes.Where(node => ElasticsearchVersion.Parse(node.Version) >= needed).Select(node => node.Name);
+        var behind = cluster.Infra.Slots.Select(slot => slot.Name).Except(ready).ToList();
+        if (behind.Count > 0)
+            throw new StageException(
+                $"Kibana {version} was not started: it needs that version on every node, "
+                    + $"and {Words.List(behind)} lack it.",
+                $"{Advice.Status} shows the nodes; {Advice.Deploy} finishes the roll");
+
+        var settings = await client.SettingsAsync(cancellation);
+        var allocation = settings.Given(Allocation);
+        if (allocation is not (null or "all"))
+            throw new StageException(
+                $"Kibana {version} was not started: its migration would wait for ever, "
+                    + $"because {Allocation} is {allocation}.",
+                $"{Advice.Status} shows how to clear the setting; then {Advice.Again}");
+    }
+
+    private async Task<KibanaSecrets> SecretsAsync(CancellationToken cancellation)
+    {
+        var login = await cluster.LoginAsync(ClusterUse.Admin, cancellation);
+        var superuser = login is null ? null : cluster.Connect(login, await cluster.NodesAsync(cancellation));
+        return new(cluster.Secrets.Store, cluster.Secrets.Names, superuser, context.Clock);
+    }
+}

@@ -1,0 +1,75 @@
+using Quorum.Clients.Access;
+using Quorum.Cluster;
+using Quorum.Foundation;
+using Quorum.Infra.Kibana;
+using Quorum.Inspection;
+using Quorum.Pipeline;
+using Quorum.Running;
+using Quorum.Settings;
+
+namespace Quorum.Kibana;
+
+/// <summary>Opens Kibana on 127.0.0.1 until Ctrl+C. People log in to it themselves.</summary>
+internal sealed record KibanaCommand(string? ConnectPort, string? ConnectAs) : Command
+{
+    public override Effect Effect => Effect.Reads;
+
+    public override string Example => "--connect-as elastic";
+
+    public override bool RunsUntilInterrupted => true;
+
+    public override void Check() => ConnectOptions.ReadPort(ConnectPort, ConnectAs, KibanaComponent.Port);
+
+    public override async Task<StageOutcome> RunAsync(CommandRun run)
+    {
+        var cluster = await run.ClusterAsync();
+        var service = cluster.Kibana?.Service ?? throw HasNoKibana(run.Settings);
+        var dialer = new KibanaDialer(run.Context, service, cluster.ThroughSsm);
+        var seen = await dialer.RequireAsync(run.Cancellation);
+
+        var port = ConnectOptions.ReadPort(ConnectPort, ConnectAs, KibanaComponent.Port);
+        using var forwarded = new ForwardedPort(port, dialer.ConnectAsync, run.Output.Say);
+        var loginFile = await WriteLoginAsync(run, cluster);
+        try
+        {
+            run.Output.Say($"Kibana {seen.Runs?.Version} is open at http://127.0.0.1:{port}");
+            SayHowToLogIn(run, loginFile);
+            run.Output.Say("Ctrl+C ends it.");
+            await forwarded.RunAsync(run.Cancellation);
+        }
+        finally
+        {
+            if (loginFile is not null) File.Delete(loginFile);
+        }
+
+        return StageOutcome.Unchanged(Name, "the port is closed", ("Port", $"{port}"));
+    }
+
+    public override Task<StageOutcome> PreviewAsync(CommandRun run) =>
+        Task.FromResult(StageOutcome.Planned(Name, "would open Kibana on 127.0.0.1"));
+
+    private static StageException HasNoKibana(QuorumSettings settings)
+    {
+        Remedy addIt = $"add \"Kibana\": true to {ParameterFile.NameOf(settings.Profile)}, then {Advice.DeployNewOption}";
+        return new($"{settings.ClusterName} has no Kibana.", settings.Kibana ? Advice.Deploy : addIt);
+    }
+
+    /// <returns>The file's path, or null when no login was asked for or the cluster has no security.</returns>
+    private async Task<string?> WriteLoginAsync(CommandRun run, ProvisionedCluster cluster)
+    {
+        var login = ConnectAs is null ? null : await new CurlClient(cluster).LoginAsync(ConnectAs, run.Cancellation);
+        if (login is null) return null;
+
+        var text = $"user: {login.User}\npassword: {login.Password}\n";
+        return await TempFiles.WriteSecretAsync(run.Settings, $"kibana-{ConnectAs}.txt", text, run.Cancellation);
+    }
+
+    private void SayHowToLogIn(CommandRun run, string? file)
+    {
+        if (file is not null)
+            run.Output.Say(
+                $"The user and password of {ConnectAs} are in {Path.GetRelativePath(run.Settings.Root, file)}");
+        else if (ConnectAs is null)
+            run.Output.Say($"For a login: {Advice.Again.With("--connect-as", "elastic")}, or the name of a Reader");
+    }
+}

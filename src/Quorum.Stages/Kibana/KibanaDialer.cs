@@ -1,0 +1,87 @@
+using System.Net.Sockets;
+using Quorum.Clients.Access;
+using Quorum.Foundation;
+using Quorum.Infra.Kibana;
+using Quorum.Pipeline;
+
+namespace Quorum.Kibana;
+
+/// <summary>Makes connections to Kibana's task, and follows it to a new address when it is replaced.</summary>
+internal sealed class KibanaDialer(StageContext context, KibanaService service, bool throughSsm)
+{
+    /// <summary>A page opens many connections at once, and ECS is not asked for the address each time.</summary>
+    private static readonly TimeSpan AddressIsKept = TimeSpan.FromSeconds(1);
+
+    private Task<KibanaState> _seen = null!;
+    private DateTimeOffset _seenAt;
+
+    /// <summary>Checks that Kibana runs and can be reached. Call it before the first connection.</summary>
+    public async Task<KibanaState> RequireAsync(CancellationToken cancellation)
+    {
+        Look(cancellation);
+        var seen = await _seen;
+        if (seen.Address is null)
+        {
+            throw new StageException(
+                $"Kibana cannot be opened: {seen}.", $"{KibanaService.Logs} tells why; {Advice.Deploy} starts it");
+        }
+
+        if (throughSsm) await RequireTunnelAsync(seen.Address, cancellation);
+        return seen;
+    }
+
+    public async ValueTask<Stream> ConnectAsync(CancellationToken cancellation)
+    {
+        var isFresh = context.Clock.Now - _seenAt <= AddressIsKept;
+        try
+        {
+            if (isFresh) return await DialAsync(await _seen, cancellation);
+        }
+        catch (Exception failure) when (failure is StageException or SocketException)
+        {
+            // The task may have been replaced just now, so ECS is asked again.
+        }
+
+        Look(cancellation);
+        try
+        {
+            return await DialAsync(await _seen, cancellation);
+        }
+        catch (Exception failure) when (failure is StageException or SocketException)
+        {
+            throw new IOException(failure.Message);
+        }
+    }
+
+    private void Look(CancellationToken cancellation)
+    {
+        _seen = service.ReadAsync(cancellation);
+        _seenAt = context.Clock.Now;
+    }
+
+    private async Task<Stream> DialAsync(KibanaState seen, CancellationToken cancellation)
+    {
+        var address = seen.Address ?? throw new IOException($"Kibana does not answer: {seen}");
+        if (throughSsm) return await context.Tunnels.ConnectAsync(address, cancellation);
+
+        var network = EmbeddedNetwork.Of(context.Settings);
+        if (network is not null) return await network.ConnectAsync(address, KibanaComponent.Port, cancellation);
+
+        var client = new TcpClient();
+        await client.ConnectAsync(address, KibanaComponent.Port, cancellation);
+        return client.GetStream();
+    }
+
+    // RunCommand takes seconds for each request, which no browser can work with.
+    private async Task RequireTunnelAsync(string address, CancellationToken cancellation)
+    {
+        try
+        {
+            await context.Tunnels.RequireAsync(address, cancellation);
+        }
+        catch (Exception none) when (none is NoTunnelException or HttpRequestException)
+        {
+            throw new StageException($"Kibana needs a tunnel: {none.Message}", Advice.Docs("access"), none);
+        }
+    }
+}

@@ -1,0 +1,90 @@
+using System.Globalization;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Infra.Kibana;
+using Quorum.Secrets;
+
+namespace Quorum.Kibana;
+
+/// <summary>
+/// Keeps Kibana's three encryption keys and its service token. A token has the same name in the cluster and in SSM, and
+/// no name is used twice. So a token that is in both places works, and the next run can tidy up after a run that ended
+/// at any point.
+/// </summary>
+/// <param name="superuser">Null when the cluster has no security.</param>
+internal sealed class KibanaSecrets(SecretStore store, SecretNames names, ElasticsearchClient? superuser, IClock clock)
+{
+    private const string TokenPrefix = "quorum-";
+
+    /// <summary>
+    /// Maps each variable that the entry point reads to its key's parameter. The keys never change, because what they
+    /// have encrypted is lost without them.
+    /// </summary>
+    private static readonly Dictionary<string, string> Keys = new()
+    {
+        ["QUORUM_SESSION_KEY"] = "session-key",
+        ["QUORUM_REPORTING_KEY"] = "reporting-key",
+        ["QUORUM_SAVED_OBJECTS_KEY"] = "saved-objects-key",
+    };
+
+    private string Folder => $"{names.Path}/{KibanaComponent.Name}";
+
+    private string Tokens => $"{Folder}/tokens";
+
+    /// <summary>Creates the keys and the token that are missing.</summary>
+    /// <returns>The parameter of each of the task's secret variables.</returns>
+    public async Task<IReadOnlyDictionary<string, string>> EnsureAsync(CancellationToken cancellation)
+    {
+        var stored = await store.NamesAsync(Folder, cancellation);
+        var parameters = Keys.ToDictionary(key => key.Key, key => $"{Folder}/{key.Value}");
+        foreach (var missing in parameters.Values.Except(stored))
+            await store.WriteSecretAsync(missing, Passwords.Make() + Passwords.Make(), overwrite: false, cancellation);
+
+        if (superuser is null) return parameters;
+
+        var inCluster = await superuser.KibanaTokensAsync(cancellation);
+        var working = inCluster.Select(name => $"{Tokens}/{name}").Intersect(stored);
+        parameters["QUORUM_TOKEN"] = working.Max(StringComparer.Ordinal) ?? await AddTokenAsync(cancellation);
+        parameters["QUORUM_TLS_CA"] = names.TrustedCas;
+        return parameters;
+    }
+
+    /// <summary>Creates a service token. The former token works until <see cref="RetireAsync"/>.</summary>
+    /// <returns>The new token's parameter.</returns>
+    /// <exception cref="StageException">There is no tunnel.</exception>
+    public async Task<string> AddTokenAsync(CancellationToken cancellation)
+    {
+        // After its first request, the client knows whether it goes by RunCommand.
+        await superuser!.AuthenticateAsync(cancellation);
+        if (superuser.ByCommands)
+            throw new StageException(
+                "Kibana needs a new service token, and RunCommand would keep it in its history.",
+                $"install session-manager-plugin, then {Advice.Again}");
+
+        var now = clock.Now.UtcDateTime;
+        var name = string.Create(CultureInfo.InvariantCulture, $"{TokenPrefix}{now:yyyyMMdd-HHmmss-fff}");
+        var token = await superuser.CreateKibanaTokenAsync(name, cancellation);
+
+        var parameter = $"{Tokens}/{name}";
+        await store.WriteSecretAsync(parameter, token, overwrite: true, cancellation);
+        return parameter;
+    }
+
+    /// <summary>Deletes all of Quorum's tokens but those in use.</summary>
+    public async Task RetireAsync(IEnumerable<string> parametersInUse, CancellationToken cancellation)
+    {
+        if (superuser is null) return;
+
+        var inCluster = await superuser.KibanaTokensAsync(cancellation);
+        var stored = await store.NamesAsync(Tokens, cancellation);
+        var all = inCluster
+            .Where(name => name.StartsWith(TokenPrefix, StringComparison.Ordinal))
+            .Select(name => $"{Tokens}/{name}")
+            .Union(stored);
+        foreach (var parameter in all.Except(parametersInUse))
+        {
+            await superuser.DeleteKibanaTokenAsync(parameter.Split('/')[^1], cancellation);
+            await store.DeleteAsync(parameter, cancellation);
+        }
+    }
+}

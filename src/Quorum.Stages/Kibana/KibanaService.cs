@@ -1,0 +1,224 @@
+using Amazon.ECS;
+using Amazon.ECS.Model;
+using Quorum.Aws;
+using Quorum.Clients.Aws;
+using Quorum.Foundation;
+using Quorum.Infra.Kibana;
+using Quorum.Stack.Graph;
+using EcsTask = Amazon.ECS.Model.Task;
+using Task = System.Threading.Tasks.Task;
+
+namespace Quorum.Kibana;
+
+/// <summary>Starts and stops Kibana's ECS service, and waits for it. Each step can be repeated.</summary>
+internal sealed class KibanaService(IAmazonECS ecs, string cluster, IClock clock)
+{
+    /// <summary>
+    /// ECS's circuit breaker gives up after this many failed tasks, but it counts only during a deployment.
+    /// </summary>
+    private const int FailedTasks = 3;
+
+    /// <summary>A migration of many saved objects takes long, and ECS must not end it for its health.</summary>
+    private static readonly TimeSpan StartLimit = TimeSpan.FromMinutes(30);
+
+    private static readonly TimeSpan StopLimit = TimeSpan.FromMinutes(10);
+
+    private static readonly Func<int, TimeSpan> Pauses =
+        Wait.Growing(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(5));
+
+    private readonly EcsClusterReader _reader = new(ecs, cluster);
+
+    public static Advice Logs => Advice.Logs.With("--logs-of", KibanaComponent.Name);
+
+    public Task<KibanaState> ReadAsync(CancellationToken cancellation) => AwsFailures.Explain(
+        "Kibana's service could not be read", "ecs:Describe*, ecs:List*",
+        () => KibanaState.ReadAsync(_reader, cancellation));
+
+    /// <summary>
+    /// Starts the revision, and waits until it is healthy and every other task has stopped. A former task keeps serving
+    /// until then.
+    /// </summary>
+    /// <param name="whenHealthy">Runs before the wait for former tasks, which ECS keeps until the balancers accept the new one.</param>
+    /// <exception cref="StageException">It does not become healthy.</exception>
+    public async Task RunAsync(string revision, KibanaOutputs place, CancellationToken cancellation, Func<Task>? whenHealthy = null)
+    {
+        var now = await ReadAsync(cancellation);
+        var stoppedBefore = now.Tasks.Except(now.Left).Select(task => task.TaskArn).ToHashSet();
+        var inFormerSubnets = now.HasSubnetsOf(place) ? [] : now.Left.Select(task => task.TaskArn).ToHashSet();
+        if (now.Service is null)
+            await ChangeAsync(() => ecs.CreateServiceAsync(Creation(revision, place), cancellation), cancellation);
+        else
+            await SwitchAsync(revision, place, now, cancellation);
+
+        await foreach (var _ in new Wait("Kibana to be healthy", StartLimit, Pauses, clock).LooksAsync(cancellation))
+        {
+            now = await ReadAsync(cancellation);
+            if (now.Healthy is { } healthy && IsWanted(healthy) && whenHealthy is not null) await whenHealthy();
+            if (now.Healthy is not null && now.Left.All(IsWanted)) return;
+
+            var stopped = now.Tasks.Except(now.Left);
+            var failed = stopped.Count(
+                task => task.TaskDefinitionArn == revision && !stoppedBefore.Contains(task.TaskArn));
+            if (failed >= FailedTasks || (failed > 0 && now.HasGivenUp)) break;
+        }
+
+        throw new StageException(
+            $"Kibana does not start: {now}. Elasticsearch stays as it is.", $"{Logs} tells why; then {Advice.Again}");
+
+        // New subnets replace a task although its revision stays.
+        bool IsWanted(EcsTask task) => task.TaskDefinitionArn == revision && !inFormerSubnets.Contains(task.TaskArn);
+    }
+
+    /// <summary>Stops the service, and waits until every task has stopped.</summary>
+    /// <exception cref="StageException">A task does not stop.</exception>
+    public async Task StopAsync(CancellationToken cancellation)
+    {
+        var before = await ReadAsync(cancellation);
+        if (before.Service is not null) await UpdateAsync(new() { DesiredCount = 0 }, cancellation);
+
+        var wait = new Wait("Kibana's tasks to stop", StopLimit, Pauses, clock);
+        if (!await wait.UntilAsync(HaveStoppedAsync, cancellation))
+            throw new StageException($"Kibana's tasks did not stop within {Durations.Text(StopLimit)}.", Advice.Again);
+
+        async Task<bool> HaveStoppedAsync()
+        {
+            var now = await ReadAsync(cancellation);
+            return !now.Left.Any();
+        }
+    }
+
+    /// <summary>
+    /// Takes the service out of a target group that is about to be deleted, because a deployment of ECS never ends when
+    /// its former task's group is gone. The revision stays, so the tasks that overlap have one version.
+    /// </summary>
+    public async Task LeaveAsync(string groupName, CancellationToken cancellation)
+    {
+        var now = await ReadAsync(cancellation);
+        if (now.Balancers.Any(Leaves))
+            await UpdateAsync(new() { LoadBalancers = [.. now.Balancers.Where(each => !Leaves(each))] }, cancellation);
+
+        await WaitOrStopAsync("Kibana to leave its load balancer", state => !state.Balancers.Any(Leaves), cancellation);
+
+        bool Leaves(LoadBalancer membership) => TargetGroupReader.NameOf(membership.TargetGroupArn) == groupName;
+    }
+
+    /// <summary>Moves the service into these subnets with its present revision, because AWS deletes no subnet that a task uses.</summary>
+    public async Task MoveAsync(KibanaOutputs place, CancellationToken cancellation)
+    {
+        var now = await ReadAsync(cancellation);
+        if (now.Service is null) return;
+        if (!now.HasSubnetsOf(place)) await UpdateAsync(new() { NetworkConfiguration = NetworkOf(place) }, cancellation);
+
+        await WaitOrStopAsync("Kibana to leave the former zone", state => state.HasSubnetsOf(place), cancellation);
+    }
+
+    /// <summary>Lets a stopped service start again with the revision that it has, and does not wait for it.</summary>
+    public async Task ResumeAsync(CancellationToken cancellation)
+    {
+        var now = await ReadAsync(cancellation);
+        if (now.Service?.DesiredCount == 0) await UpdateAsync(new() { DesiredCount = 1 }, cancellation);
+    }
+
+    /// <summary>
+    /// Stops the tasks first and then deletes the service, because AWS deletes no security group that a task uses.
+    /// </summary>
+    public async Task DeleteAsync(CancellationToken cancellation)
+    {
+        await StopAsync(cancellation);
+
+        var stopped = await ReadAsync(cancellation);
+        if (stopped.Service is null) return;
+
+        var request = new DeleteServiceRequest { Cluster = cluster, Service = KibanaComponent.Name };
+        await ChangeAsync(() => ecs.DeleteServiceAsync(request, cancellation), cancellation);
+    }
+
+    /// <summary>
+    /// ECS may give a higher count to the former deployment, and an older Kibana must not start after the nodes were
+    /// upgraded. So a stopped service gets its revision first, and its count only when no other revision is left.
+    /// </summary>
+    private async Task SwitchAsync(string revision, KibanaOutputs place, KibanaState before, CancellationToken cancellation)
+    {
+        var request = new UpdateServiceRequest { TaskDefinition = revision, ForceNewDeployment = before.HasGivenUp };
+        var leaving = (before.Runs?.TargetGroups ?? []).Except(place.TargetGroups).Where(before.HasJoined).ToList();
+        var joining = place.TargetGroups.Where(group => !before.HasJoined(group)).ToList();
+        var staying = before.Balancers.Where(each => !leaving.Contains(each.TargetGroupArn));
+        if (leaving.Count + joining.Count > 0) request.LoadBalancers = [.. staying, .. joining.Select(Membership)];
+        if (!before.HasSubnetsOf(place)) request.NetworkConfiguration = NetworkOf(place);
+
+        await UpdateAsync(request, cancellation);
+        if (before.Service?.DesiredCount == 1) return;
+
+        var wait = new Wait("ECS to drop Kibana's former revision", StopLimit, Pauses, clock);
+        if (!await wait.UntilAsync(IsAloneAsync, cancellation))
+            throw new StageException(
+                $"ECS has not dropped Kibana's former revision within {Durations.Text(StopLimit)}.", Advice.Again);
+
+        await UpdateAsync(new() { DesiredCount = 1 }, cancellation);
+
+        async Task<bool> IsAloneAsync()
+        {
+            var now = await ReadAsync(cancellation);
+            var deployments = now.Service?.Deployments ?? [];
+            return deployments.Count > 0 && deployments.TrueForAll(deployment => deployment.TaskDefinition == revision);
+        }
+    }
+
+    /// <summary>Waits until the service has changed and its former tasks have stopped.</summary>
+    private async Task WaitOrStopAsync(string what, Func<KibanaState, bool> hasChanged, CancellationToken cancellation)
+    {
+        await foreach (var _ in new Wait(what, StopLimit, Pauses, clock).LooksAsync(cancellation))
+        {
+            var now = await ReadAsync(cancellation);
+            if (hasChanged(now) && !now.HasFormerTasks) return;
+            if (now.HasGivenUp) break;
+        }
+
+        // A Kibana that cannot start must not hold up the deployment that fixes it. It is started again after the roll.
+        await StopAsync(cancellation);
+    }
+
+    private static LoadBalancer Membership(string targetGroup) =>
+        new() { TargetGroupArn = targetGroup, ContainerName = KibanaComponent.Name, ContainerPort = KibanaComponent.Port };
+
+    private static NetworkConfiguration NetworkOf(KibanaOutputs place) => new()
+    {
+        AwsvpcConfiguration = new()
+        {
+            Subnets = [.. place.SubnetIds],
+            SecurityGroups = [place.SecurityGroupId],
+            AssignPublicIp = AssignPublicIp.DISABLED,
+        },
+    };
+
+    private CreateServiceRequest Creation(string revision, KibanaOutputs place) => new()
+    {
+        Cluster = cluster,
+        ServiceName = KibanaComponent.Name,
+        TaskDefinition = revision,
+        DesiredCount = 1,
+        LaunchType = LaunchType.FARGATE,
+        LoadBalancers = [.. place.TargetGroups.Select(Membership)],
+        HealthCheckGracePeriodSeconds = (int)StartLimit.TotalSeconds,
+        NetworkConfiguration = NetworkOf(place),
+        // ECS must not roll back: an older Kibana may not open what a newer one has migrated.
+        DeploymentConfiguration = new()
+        {
+            MinimumHealthyPercent = 100,
+            MaximumPercent = 200,
+            DeploymentCircuitBreaker = new() { Enable = true, Rollback = false },
+        },
+        Tags = [new() { Key = "quorum:cluster", Value = cluster }],
+    };
+
+    private Task UpdateAsync(UpdateServiceRequest request, CancellationToken cancellation)
+    {
+        request.Cluster = cluster;
+        request.Service = KibanaComponent.Name;
+        return ChangeAsync(() => ecs.UpdateServiceAsync(request, cancellation), cancellation);
+    }
+
+    private static Task<T> ChangeAsync<T>(Func<Task<T>> call, CancellationToken cancellation) => AwsFailures.Explain(
+        "Kibana's service could not be changed", KibanaState.Rights,
+        () => AwsFailures.Classify("ECS", call, cancellation));
+}

@@ -1,0 +1,84 @@
+using Amazon.ECS;
+using Amazon.ECS.Model;
+using Quorum.Aws;
+using Quorum.Infra.Kibana;
+using Quorum.Stack.Graph;
+using EcsTask = Amazon.ECS.Model.Task;
+
+namespace Quorum.Kibana;
+
+/// <summary>Kibana as ECS sees it.</summary>
+/// <param name="Service">Null when there is none.</param>
+/// <param name="Runs">What the service's revision runs; null without a service.</param>
+/// <param name="Tasks">The service's tasks, including those that have stopped within the hour.</param>
+internal sealed record KibanaState(Service? Service, KibanaTask? Runs, IReadOnlyList<EcsTask> Tasks)
+{
+    public const string Rights = "the policy deploy-kibana, which an administrator's ProvisionInfra attaches";
+
+    /// <summary>The tasks that have not stopped yet.</summary>
+    public IEnumerable<EcsTask> Left => Tasks.Where(task => task.LastStatus != DesiredStatus.STOPPED.Value);
+
+    /// <summary>The newest task that answers; null when none does.</summary>
+    public EcsTask? Healthy => Left
+        .Where(task => task.DesiredStatus == DesiredStatus.RUNNING.Value && task.HealthStatus == HealthStatus.HEALTHY)
+        .MaxBy(task => task.CreatedAt);
+
+    public IReadOnlyList<LoadBalancer> Balancers => Service?.LoadBalancers ?? [];
+
+    public bool HasJoined(string targetGroup) => Balancers.Any(each => each.TargetGroupArn == targetGroup);
+
+    public bool HasSubnetsOf(KibanaOutputs place) =>
+        place.SubnetIds.ToHashSet().SetEquals(Service?.NetworkConfiguration?.AwsvpcConfiguration?.Subnets ?? []);
+
+    /// <summary>A change of the subnets or target groups begins a deployment, also with the same revision.</summary>
+    public bool HasFormerTasks => Left.Any(task => task.StartedBy != PrimaryDeployment?.Id);
+
+    public bool HasGivenUp => PrimaryDeployment?.RolloutState == DeploymentRolloutState.FAILED;
+
+    /// <summary>The private address of the <see cref="Healthy"/> task.</summary>
+    public string? Address =>
+        Healthy?.Containers?.FirstOrDefault()?.NetworkInterfaces?.FirstOrDefault()?.PrivateIpv4Address;
+
+    /// <summary>Says what is wrong. It is null when a task is healthy on the service's revision.</summary>
+    public string? Trouble
+    {
+        get
+        {
+            if (Service is null) return "it is not deployed";
+            if (Service.DesiredCount == 0) return "it is stopped";
+            if (Healthy?.TaskDefinitionArn == Service.TaskDefinition) return null;
+
+            var trouble = Healthy is null
+                ? "no task is healthy"
+                : "the former task still serves, and the new one is not healthy";
+            return trouble + DescribeLastStop();
+        }
+    }
+
+    private Deployment? PrimaryDeployment => Service?.Deployments?.Find(each => each.Status == "PRIMARY");
+
+    public static async Task<KibanaState> ReadAsync(EcsClusterReader ecs, CancellationToken cancellation)
+    {
+        var tasks = ecs.TasksAsync([DesiredStatus.RUNNING, DesiredStatus.STOPPED], cancellation);
+        var services = await ecs.ServicesAsync([KibanaComponent.Name], cancellation);
+        var service = services.FirstOrDefault(each => each.Status == "ACTIVE");
+        var revision = service is null ? null : await ecs.DefinitionAsync(service.TaskDefinition, cancellation);
+        var runs = revision is null ? null : KibanaTask.Of(revision);
+
+        var ownTasks = (await tasks).Where(task => task.Group == $"service:{KibanaComponent.Name}");
+        return new(service, runs, [.. ownTasks]);
+    }
+
+    public override string ToString() => Trouble ?? $"{Runs?.Version}, healthy";
+
+    private string DescribeLastStop()
+    {
+        var last = Tasks.Except(Left)
+            .Where(task => task.TaskDefinitionArn == Service?.TaskDefinition)
+            .MaxBy(task => task.CreatedAt);
+        if (last is null) return "";
+
+        var reason = last.Containers?.FirstOrDefault()?.Reason ?? last.StoppedReason;
+        return $" (the last one stopped: {reason})";
+    }
+}

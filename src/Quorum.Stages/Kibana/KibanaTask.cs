@@ -1,0 +1,146 @@
+using System.Globalization;
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json;
+using Amazon.ECS;
+using Amazon.ECS.Model;
+using Quorum.Infra.Components;
+using Quorum.Infra.Config;
+using Quorum.Infra.Kibana;
+using Quorum.Provisioning;
+using Quorum.Roll;
+using Quorum.Rollout;
+using Quorum.Settings;
+using Quorum.Stack.Graph;
+
+namespace Quorum.Kibana;
+
+/// <summary>What Kibana's task runs.</summary>
+/// <param name="Image">The image, named by its digest.</param>
+/// <param name="Architecture">The architecture as ECS names it: <c>X86_64</c> or <c>ARM64</c>.</param>
+internal sealed record KibanaTask(string Image, string Version, string Architecture)
+{
+    private const int MiBPerGiB = 1024, UnitsPerCpu = 1024;
+
+    private const string SecretVersionsVariable = "QUORUM_SECRET_VERSIONS";
+
+    /// <summary>Elastic's start script turns it into <c>server.publicBaseUrl</c>, from which Kibana makes its links.</summary>
+    private const string UrlVariable = "SERVER_PUBLICBASEURL";
+
+    private const string TargetGroupsLabel = "org.quorum.target-groups";
+
+    /// <summary>This is the longest start period that ECS accepts.</summary>
+    private const int HealthStartSeconds = 300;
+
+    /// <summary>After the start period, Kibana may be unavailable for five minutes before ECS replaces it.</summary>
+    private const int HealthIntervalSeconds = 30, HealthTimeoutSeconds = 10, HealthRetries = 10;
+
+    /// <summary>
+    /// Both paths answer only after Kibana has reached the nodes and migrated its indices. The status page of an older
+    /// version needs a login.
+    /// </summary>
+    private string HealthPath =>
+        ElasticsearchVersion.Parse(Version) >= new ElasticsearchVersion(8, 16, 0) ? "api/status" : "login";
+
+    /// <inheritdoc cref="KibanaKeystore.Fingerprint"/>
+    public string SecretVersions { get; init; } = "";
+
+    /// <summary>What a registered revision has. A new one gets what the stack says.</summary>
+    public int MemoryGiB { get; private init; }
+
+    public string? Url { get; private init; }
+
+    /// <summary>The groups that Quorum has joined with this revision. Any other group of the service is somebody else's.</summary>
+    public IReadOnlyList<string> TargetGroups { get; private init; } = [];
+
+    public bool IsAt(KibanaOutputs place) => Url == place.Url && TargetGroups.SequenceEqual(place.TargetGroups);
+
+    public static KibanaTask Of(string image, QuorumSettings settings) =>
+        new(image, settings.ElasticsearchVersion, settings.OfKibana.Platform == "linux/arm64" ? "ARM64" : "X86_64");
+
+    public static KibanaTask Of(TaskDefinition revision)
+    {
+        var container = revision.ContainerDefinitions[0];
+        var version = container.DockerLabels[TaskDefinitionSpec.VersionLabel];
+        var secretVersions = container.Environment?.Find(variable => variable.Name == SecretVersionsVariable);
+        return new(container.Image, version, revision.RuntimePlatform.CpuArchitecture.Value)
+        {
+            MemoryGiB = int.TryParse(revision.Memory, CultureInfo.InvariantCulture, out var memory) ? memory / MiBPerGiB : 0,
+            SecretVersions = secretVersions?.Value ?? "",
+            Url = container.Environment?.Find(variable => variable.Name == UrlVariable)?.Value,
+            TargetGroups = container.DockerLabels.GetValueOrDefault(TargetGroupsLabel)?.Split(' ') ?? [],
+        };
+    }
+
+    /// <param name="secrets">The parameter of each secret variable.</param>
+    /// <param name="cas">What Kibana must trust; null when the cluster has no security.</param>
+    public RegisterTaskDefinitionRequest Definition(
+        QuorumSettings settings, InfraOutputs infra, IReadOnlyDictionary<string, string> secrets, string? cas)
+    {
+        var container = Container(settings, infra, secrets, cas);
+        var place = infra.Kibana!;
+        if (place.Url is not null) container.Environment.Add(new() { Name = UrlVariable, Value = place.Url });
+        if (place.TargetGroups is not []) container.DockerLabels[TargetGroupsLabel] = string.Join(' ', place.TargetGroups);
+
+        var memory = place.MemoryGiB ?? KibanaSize.LeastGiB;
+        return new()
+        {
+            Family = KibanaComponent.Family(infra.ClusterName),
+            ExecutionRoleArn = place.ExecutionRoleArn,
+            NetworkMode = NetworkMode.Awsvpc,
+            RequiresCompatibilities = [Compatibility.FARGATE.Value],
+            RuntimePlatform = new() { CpuArchitecture = Architecture, OperatingSystemFamily = OSFamily.LINUX },
+            Cpu = $"{KibanaSize.CpusFor(memory) * UnitsPerCpu}",
+            Memory = $"{memory * MiBPerGiB}",
+            ContainerDefinitions = [container],
+            Tags = [new() { Key = "quorum:cluster", Value = infra.ClusterName }],
+        };
+    }
+
+    private ContainerDefinition Container(
+        QuorumSettings settings, InfraOutputs infra, IReadOnlyDictionary<string, string> secrets, string? cas)
+    {
+        var scheme = cas is null ? "http" : "https";
+        var urls = Hosts(settings, infra).Select(host => $"{scheme}://{host}:{Firewall.HttpPort}");
+
+        // Kibana reads the CAs only when it starts, and their parameter keeps its name. Their hash forces a new
+        // revision when they change.
+        var casHash = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(cas ?? "")));
+        var secretVariables = secrets.Select(
+            secret => new Secret { Name = secret.Key, ValueFrom = infra.ParameterArn(secret.Value) });
+        var healthUrl = $"http://${{SERVER_HOST:-localhost}}:{KibanaComponent.Port}/{HealthPath}";
+        return new()
+        {
+            Name = KibanaComponent.Name,
+            Image = Image,
+            Essential = true,
+            PortMappings = [new() { ContainerPort = KibanaComponent.Port, HostPort = KibanaComponent.Port }],
+            Environment =
+            [
+                new() { Name = "QUORUM_HOSTS", Value = JsonSerializer.Serialize(urls) },
+                new() { Name = "QUORUM_TLS_TRUST", Value = casHash },
+                new() { Name = SecretVersionsVariable, Value = SecretVersions },
+            ],
+            Secrets = [.. secretVariables],
+            DockerLabels = new() { [TaskDefinitionSpec.VersionLabel] = Version },
+            LogConfiguration = TaskDefinitionSpec.Logging(infra, KibanaComponent.Name),
+            HealthCheck = new()
+            {
+                Command = ["CMD-SHELL", $"curl -sf -o /dev/null {healthUrl} || exit 1"],
+                Interval = HealthIntervalSeconds,
+                Timeout = HealthTimeoutSeconds,
+                Retries = HealthRetries,
+                StartPeriod = HealthStartSeconds,
+            },
+        };
+    }
+
+    private static IEnumerable<string> Hosts(QuorumSettings settings, InfraOutputs infra)
+    {
+        // The embedded AWS's load balancer does not run in the containers' network.
+        var inLocalContainers = settings is { Cloud: CloudKind.Local, LocalRuntime: "containers" };
+        if (infra.EndpointName is not null && !inLocalContainers) return [infra.EndpointName];
+
+        return infra.Slots.Where(slot => slot is { Balanced: true, Leaving: false }).Select(slot => slot.HostName);
+    }
+}

@@ -1,0 +1,79 @@
+using System.Xml.Linq;
+using Amazon.Runtime;
+using Quorum.Aws;
+using Quorum.Clients.Aws;
+using Quorum.Infra.Kibana;
+using static Quorum.Clients.Aws.QueryCall;
+
+namespace Quorum.Kibana;
+
+/// <summary>Asks Elastic Load Balancing about a target group that Kibana joins.</summary>
+internal sealed class TargetGroupReader(AwsClients aws, string arn)
+{
+    private const string Service = "elasticloadbalancing", ApiVersion = "2015-12-01";
+
+    public static string NameOf(string arn) => arn.Split('/')[^2];
+
+    /// <summary>Lists all that keeps Kibana from serving in the group.</summary>
+    public async Task<List<string>> FlawsAsync(string vpcId, CancellationToken cancellation)
+    {
+        var answer = await AskAsync("DescribeTargetGroups", "TargetGroupArns.member.1", cancellation);
+        if (Find(answer, "member") is not { } group) return ["it does not exist"];
+
+        var flaws = new List<string>();
+        Expect("TargetType", "its target type", "ip");
+        Expect("Protocol", "its protocol", "HTTP", "TCP");
+        Expect("VpcId", "its VPC", vpcId);
+        Expect("HealthCheckPort", "the port of its health check", "traffic-port", $"{KibanaComponent.Port}");
+        if (Find(group, "LoadBalancerArns") is not { HasElements: true }) flaws.Add("no load balancer forwards to it");
+        if (Text(group, "HealthCheckPath") == "/" && Find(group, "HttpCode")?.Value == "200")
+            flaws.Add($"its health check asks for /, which redirects, and not for {KibanaBalancer.HealthPath}");
+
+        return flaws;
+
+        void Expect(string field, string what, params string[] right)
+        {
+            var value = Text(group, field) ?? "missing";
+            if (!right.Contains(value)) flaws.Add($"{what} is {value}, not {right[0]}");
+        }
+    }
+
+    /// <returns>Null when the balancer calls the task at this address healthy.</returns>
+    public async Task<string?> TroubleAsync(string? address, CancellationToken cancellation)
+    {
+        var group = $"the target group {NameOf(arn)}";
+        var answer = await AskAsync("DescribeTargetHealth", "TargetGroupArn", cancellation);
+        if (answer is null) return $"{group} does not exist";
+
+        var targets = Find(answer, "TargetHealthDescriptions")?.Elements() ?? [];
+        var health = Find(targets.FirstOrDefault(target => Find(target, "Id")?.Value == address), "TargetHealth");
+        return Text(health, "State") switch
+        {
+            "healthy" => null,
+            null => $"{group} does not have its task",
+            var state => $"{group} calls it {state} ({Text(health, "Description")})",
+        };
+    }
+
+    /// <returns>Null when there is no such group.</returns>
+    private Task<XElement?> AskAsync(string operation, string arnField, CancellationToken cancellation)
+    {
+        var right = $"{Service}:{operation}";
+        return AwsFailures.Explain(
+            "Kibana's target group could not be read", right, () => AwsFailures.Classify(right, CallAsync, cancellation));
+
+        async Task<XElement?> CallAsync()
+        {
+            using var http = aws.Signed(Service);
+            using var form = new FormUrlEncodedContent([new("Action", operation), new("Version", ApiVersion), new(arnField, arn)]);
+            try
+            {
+                return await PostAsync(http, form, "Elastic Load Balancing", $"{operation}Result", cancellation);
+            }
+            catch (AmazonServiceException missing) when (missing.ErrorCode == "TargetGroupNotFound")
+            {
+                return null;
+            }
+        }
+    }
+}

@@ -1,0 +1,49 @@
+using Quorum.Foundation;
+using Quorum.Images;
+using Quorum.Settings;
+
+namespace Quorum.Local;
+
+/// <summary>Knows which base images the local cluster needs, and where each may be pulled from.</summary>
+internal sealed class BaseImageSupply(QuorumSettings settings, LocalEngine engine)
+{
+    private const string TestRegistry = "quorum.test/";
+
+    public string KibanaToPull => settings.OfKibana.BaseImage;
+
+    public async Task<bool> HasElasticsearchAsync(CancellationToken cancellation) =>
+        await engine.FirstOfAsync(settings.BaseImages, cancellation) is not null;
+
+    /// <returns>Null when the engine has no image of Kibana.</returns>
+    public Task<string?> FindKibanaAsync(CancellationToken cancellation) =>
+        engine.FirstOfAsync(new[] { settings.OfficialKibanaImage, KibanaToPull }.Distinct(), cancellation);
+
+    /// <summary>Tests must never reach a real registry, whichever version they ask for.</summary>
+    /// <returns>Null when it may be pulled.</returns>
+    public async Task<string?> WhyNotPulledAsync(string image, CancellationToken cancellation)
+    {
+        if (image.StartsWith(TestRegistry, StringComparison.Ordinal)) return "a test image is in no registry";
+        if (IsOnLoopback(image)) return null;
+        if (IsOnLoopback(settings.BaseImage)) return "BaseImage is on this machine, so no other registry is asked";
+
+        var isForTests = await engine.HasAnyBelowAsync(TestRegistry, cancellation);
+        if (!isForTests) return null;
+
+        return $"an engine with images of {TestRegistry} is for tests, and pulls from this machine only";
+    }
+
+    public async Task<Pull> PullAsync(string image, IProgress<StageProgress> progress, CancellationToken cancellation)
+    {
+        var whyNot = await WhyNotPulledAsync(image, cancellation);
+        if (whyNot is not null) return Pull.Failed(image, whyNot);
+
+        var digest = BaseLock.Read(settings.Root).DigestOf(image, requirePinned: false);
+        return await engine.PullAsync(image, digest, progress, cancellation);
+    }
+
+    private static bool IsOnLoopback(string image)
+    {
+        var registry = PublicRegistry.Split(image).Host;
+        return LoopbackPush.IsLoopback(registry) || registry.Split(':')[0] == "localhost";
+    }
+}

@@ -1,0 +1,41 @@
+using Quorum.Foundation;
+using Quorum.Provisioning;
+using Quorum.Running;
+using Quorum.Settings;
+
+namespace Quorum.Local;
+
+/// <summary>Ends the embedded AWS.</summary>
+/// <param name="Forget">Also deletes its state, images and volumes.</param>
+internal sealed record LocalDownCommand(bool Forget) : Command
+{
+    public override Effect Effect => Effect.StopsLocalCloud;
+
+    public override async Task<StageOutcome> RunAsync(CommandRun run)
+    {
+        LocalClusterName.Require(run.Settings);
+        var hasEnded = await new LocalCloudProcess(run.Settings, run.Context.Clock).StopAsync(Forget, run.Cancellation);
+
+        var kept = Forget ? "its state and data are deleted" : $"its state and data stay in {Folder(run.Settings)}";
+        return hasEnded
+            ? StageOutcome.Changed(Name, $"ended; {kept}")
+            : StageOutcome.Unchanged(Name, $"was not running; {kept}");
+    }
+
+    public override async Task<StageOutcome> PreviewAsync(CommandRun run)
+    {
+        LocalClusterName.Require(run.Settings);
+        var running = await new LocalCloudProcess(run.Settings, run.Context.Clock).FindAsync(run.Cancellation);
+        if (running is not null)
+        {
+            var andForget = Forget ? " and delete its state and data" : "";
+            return StageOutcome.Planned(Name, $"would end the embedded AWS (pid {running.Pid}){andForget}");
+        }
+
+        return Forget && Directory.Exists(run.Settings.LocalFolder)
+            ? StageOutcome.Planned(Name, $"would delete {Folder(run.Settings)}; the embedded AWS does not run")
+            : StageOutcome.Unchanged(Name, "the embedded AWS does not run");
+    }
+
+    private static string Folder(QuorumSettings settings) => Path.GetRelativePath(settings.Root, settings.LocalFolder);
+}

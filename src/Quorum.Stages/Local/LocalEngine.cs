@@ -1,0 +1,158 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Docker.DotNet;
+using Docker.DotNet.Models;
+using Quorum.Foundation;
+using Quorum.Images;
+using Quorum.Reporting;
+
+namespace Quorum.Local;
+
+/// <summary>How a pull ended.</summary>
+/// <param name="Words">What was pulled with its size, or why not. One line.</param>
+internal sealed record Pull(bool Succeeded, string Words)
+{
+    public static Pull Failed(string image, string why) =>
+        new(false, $"{image} could not be pulled: {LiveProgress.Flat(why)}");
+}
+
+/// <summary>The Docker engine that would run the local cluster: its memory and its images.</summary>
+internal sealed class LocalEngine(DockerEngine engine, int memoryMiB) : IDisposable
+{
+    /// <summary>An engine whose virtual machine sleeps needs some seconds.</summary>
+    private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(30);
+
+    /// <summary>A pull that works reports many times a second.</summary>
+    private static readonly TimeSpan SilenceLimit = TimeSpan.FromMinutes(3);
+
+    /// <summary>The engine's memory, or 0 when the engine does not tell.</summary>
+    public int MemoryMiB => memoryMiB;
+
+    /// <returns>Null when no engine answers. The embedded AWS finds that out too, and reports it.</returns>
+    public static async Task<LocalEngine?> FindAsync(CancellationToken cancellation)
+    {
+        DockerEngine? engine = null;
+        try
+        {
+            engine = await new EngineFinder().DockerAsync(cancellation);
+            var info = await AskAsync(engine.Client.System.GetSystemInfoAsync, cancellation);
+            return new(engine, (int)(info.MemTotal >> 20));
+        }
+        catch (StageException)
+        {
+            engine?.Dispose();
+            return null;
+        }
+    }
+
+    /// <returns>Null when the engine has none of them.</returns>
+    public async Task<string?> FirstOfAsync(IEnumerable<string> images, CancellationToken cancellation)
+    {
+        foreach (var image in images)
+            if (await InspectAsync(image, cancellation) is not null) return image;
+
+        return null;
+    }
+
+    public async Task<bool> HasAnyBelowAsync(string prefix, CancellationToken cancellation)
+    {
+        var images = await AskAsync(limit => engine.Client.Images.ListImagesAsync(new(), limit), cancellation);
+        var names = images.SelectMany(image => image.RepoTags ?? []);
+        return names.Any(name => name.StartsWith(prefix, StringComparison.Ordinal));
+    }
+
+    /// <summary>Pulls for the engine's own processor.</summary>
+    /// <param name="image">Repository and tag.</param>
+    /// <param name="digest">
+    /// The digest that the tag is pinned to. The build asks for it, so the tag's present content would be of no use.
+    /// </param>
+    public async Task<Pull> PullAsync(
+        string image, string? digest, IProgress<StageProgress> progress, CancellationToken cancellation)
+    {
+        var colon = image.LastIndexOf(':');
+        var repository = image[..colon];
+        var tag = image[(colon + 1)..];
+        var messages = new PullMessages(image, progress);
+
+        progress.Report(new(image, "asking its registry"));
+        var failure = await messages.ReadAsync(SilenceLimit, PullAndNameAsync, cancellation);
+        if (messages.Error is not null) return Pull.Failed(image, messages.Error);
+        if (failure is not null) return Pull.Failed(image, WordsOf(failure));
+
+        var pulled = await InspectAsync(image, cancellation);
+        if (pulled is null)
+            return Pull.Failed(image, "the engine's answer ended without the image and without an error");
+
+        // Podman reports no download, and neither does an engine that already had all layers.
+        var bytes = messages.Bytes > 0 ? messages.Bytes : pulled.Size;
+        return new(true, $"pulled {image} ({PullMessages.Megabytes(bytes)} MB)");
+
+        async Task PullAndNameAsync(IProgress<JSONMessage> sink, CancellationToken limit)
+        {
+            var source = new ImagesCreateParameters { FromImage = repository, Tag = digest ?? tag };
+            var login = await DockerLogins.OfThisProcess.FindAsync(PublicRegistry.HostOf(image), limit);
+            await engine.Client.Images.CreateImageAsync(source, login?.ForEngine, sink, limit);
+            if (digest is null || messages.Error is not null) return;
+
+            var name = new ImageTagParameters { RepositoryName = repository, Tag = tag };
+            await engine.Client.Images.TagImageAsync($"{repository}@{digest}", name, limit);
+        }
+    }
+
+    public void Dispose() => engine.Dispose();
+
+    private Task<ImageInspectResponse?> InspectAsync(string image, CancellationToken cancellation)
+    {
+        return AskAsync(InspectOrNullAsync, cancellation);
+
+        async Task<ImageInspectResponse?> InspectOrNullAsync(CancellationToken limit)
+        {
+            try
+            {
+                return await engine.Client.Images.InspectImageAsync(image, limit);
+            }
+            catch (DockerImageNotFoundException)
+            {
+                return null;
+            }
+        }
+    }
+
+    /// <exception cref="StageException">The engine refuses, is gone, or is silent.</exception>
+    private static async Task<T> AskAsync<T>(Func<CancellationToken, Task<T>> question, CancellationToken cancellation)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        limit.CancelAfter(AnswerLimit);
+        try
+        {
+            return await question(limit.Token);
+        }
+        catch (Exception error)
+            when (error is DockerApiException or HttpRequestException or IOException or OperationCanceledException)
+        {
+            cancellation.ThrowIfCancellationRequested();
+
+            var why = error is OperationCanceledException
+                ? $"it was silent for {AnswerLimit.TotalSeconds:0} s"
+                : WordsOf(error);
+            throw new StageException(
+                $"The Docker engine does not answer properly: {why}", $"restart it, then {Advice.Again}", error);
+        }
+    }
+
+    private static string WordsOf(Exception failure)
+    {
+        var body = (failure as DockerApiException)?.ResponseBody;
+        if (string.IsNullOrEmpty(body)) return failure.Message;
+
+        try
+        {
+            var answer = JsonNode.Parse(body) as JsonObject;
+            return answer?["message"]?.ToString() ?? body;
+        }
+        catch (JsonException)
+        {
+            return body;
+        }
+    }
+}

@@ -1,0 +1,138 @@
+using Quorum.Aws;
+using Quorum.Clients.Local;
+using Quorum.Foundation;
+using Quorum.Provisioning;
+using Quorum.Roll;
+using Quorum.Running;
+using Quorum.Settings;
+
+namespace Quorum.Local;
+
+/// <summary>
+/// Pulls what real nodes need, and starts the embedded AWS unless it runs. It gives the later stages their settings,
+/// because an image for containers must come from the engine that runs them.
+/// </summary>
+internal sealed record LocalUpCommand : Command
+{
+    /// <summary>Why a dry run cannot say more.</summary>
+    public const string NotRunning = "the embedded AWS does not run, so it cannot be asked what is there";
+
+    public override Effect Effect => Effect.ChangesThisMachine;
+
+    public override async Task<StageOutcome> RunAsync(CommandRun run)
+    {
+        try
+        {
+            return await StartAsync(run, isDryRun: false);
+        }
+        catch (PortTakenException)
+        {
+            // A port is only known to be free when it is chosen, and a pull can come between that and the start.
+            return await StartAsync(run, isDryRun: false);
+        }
+    }
+
+    /// <summary>Starts nothing. An embedded AWS that runs is asked for the settings, as in a real run.</summary>
+    public override async Task<StageOutcome> PreviewAsync(CommandRun run)
+    {
+        if (await run.Context.FindLocalCloudAsync(run.Cancellation) is not null)
+            return await StartAsync(run, isDryRun: true);
+
+        run.Results.Settings = run.Settings;
+        return StageOutcome.Planned(Name, $"would start on {run.Settings.LocalEndpoint}, or on the next free port");
+    }
+
+    private async Task<StageOutcome> StartAsync(CommandRun run, bool isDryRun)
+    {
+        var given = run.Settings;
+        var clock = run.Context.Clock;
+        await new LocalCloudProcess(given, clock).EndOrphansAsync(run.Cancellation);
+        var here = await LocalCloudProcess.OnFreePortAsync(given, clock, run.Cancellation);
+        run.Progress.Report(new("embedded AWS", "looking", Detail: here.LocalEndpoint));
+
+        var engine = await PrepareEngineAsync(run, here, isDryRun);
+        var process = new LocalCloudProcess(here, clock) { Obstacle = engine.Obstacle };
+        var (health, started) = await process.EnsureStartedAsync(LocalCloudProgram.Location, run.Cancellation);
+
+        RequireRuntime(given, health, engine);
+        await RequireRoomAsync(here, run.Cancellation);
+        run.Results.Settings = ResolvedSettings.Of(here, health) with { LocalKibanaImage = engine.KibanaImage };
+
+        (string, string)[] facts =
+        [
+            ("Endpoint", here.LocalEndpoint),
+            ("Pid", $"{health.Pid}"),
+            ("Runtime", health.Runtime),
+            ("Why", health.RuntimeReason),
+        ];
+        var moved = here.LocalPort == given.LocalPort ? "" : $" ({given.LocalPort} was taken)";
+        var outcome = started
+            ? StageOutcome.Changed(Name, $"started on {here.LocalEndpoint}{moved}, {health.RuntimeReason}", facts)
+            : StageOutcome.Unchanged(Name, $"running on {here.LocalEndpoint}{moved}, {health.RuntimeReason}", facts);
+        return WithEngine(outcome, engine, health, isDryRun);
+    }
+
+    private static async Task<PreparedEngine> PrepareEngineAsync(CommandRun run, QuorumSettings here, bool isDryRun)
+    {
+        if (here.LocalRuntime == "simulated") return new();
+
+        using var engine = await LocalEngine.FindAsync(run.Cancellation);
+        if (engine is null) return new();
+
+        var running = await new LocalCloudProcess(here, run.Context.Clock).FindAsync(run.Cancellation);
+        var kept = new LocalCloudFolder(here).KeptRuntime();
+        if (kept is null && !isDryRun) LocalWatermarks.Decide(here);
+
+        var wanted = here.LocalRuntime == "auto" ? kept : null;
+        var runtime = running?.Runtime ?? wanted ?? here.LocalRuntime;
+        return await new EnginePreparation(here, engine, run.Progress, isDryRun).RunAsync(runtime, run.Cancellation);
+    }
+
+    private static void RequireRuntime(QuorumSettings given, LocalCloudHealth health, PreparedEngine engine)
+    {
+        if (given.LocalRuntime != "auto" && health.Runtime != given.LocalRuntime)
+        {
+            throw new StageException(
+                $"LocalRuntime = {given.LocalRuntime}, "
+                    + $"but the embedded AWS that is running has {health.RuntimeReason}.",
+                $"keep this cluster: {Advice.Again.With("--local-runtime", health.Runtime)}\n"
+                    + $"or delete it with all its data, since it cannot move between runtimes: {Advice.Forget}");
+        }
+
+        if (health is { Runtime: "containers", BaseImage: "" } && engine.Pulls.Count == 0)
+        {
+            throw new StageException(
+                $"The Docker engine has neither {string.Join(" nor ", given.BaseImages)}.",
+                $"docker pull {given.BaseImage}\n"
+                    + $"or delete this cluster with all its data ({Advice.Forget}) "
+                    + $"and run with --local-runtime simulated");
+        }
+    }
+
+    /// <summary>
+    /// An embedded AWS holds one cluster. An earlier release let a second one be provisioned over the first. The first
+    /// one has the data, so it may take its place back.
+    /// </summary>
+    private static async Task RequireRoomAsync(QuorumSettings here, CancellationToken cancellation)
+    {
+        if (LocalClusterName.Adopt(here).ClusterName == here.ClusterName) return;
+
+        using var aws = new AwsClients(here);
+        var formedAs = await new SsmRollStore(aws.Ssm, here.ParameterPath).ReadBootstrappedAsync(cancellation);
+        if (formedAs is null) LocalClusterName.Require(here);
+    }
+
+    private static StageOutcome WithEngine(
+        StageOutcome outcome, PreparedEngine engine, LocalCloudHealth health, bool isDryRun)
+    {
+        foreach (var warning in engine.Warnings) outcome = outcome.With(StageOutcome.Warning, warning);
+        if (health.Runtime == "simulated") outcome = outcome with { Next = engine.WaysToRealNodes };
+        if (engine.Pulls.Count == 0) return outcome;
+
+        return outcome with
+        {
+            Result = isDryRun ? StageResult.Planned : StageResult.Changed,
+            Summary = $"{Words.List(engine.Pulls)}; {outcome.Summary}",
+        };
+    }
+}

@@ -1,0 +1,138 @@
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Quorum.Foundation;
+using Quorum.Logins;
+
+namespace Quorum.Secrets;
+
+/// <summary>An application or a person that uses the cluster.</summary>
+/// <param name="Roles">Names of Elasticsearch's roles.</param>
+/// <param name="OwnRole">The role that is created and deleted with the account.</param>
+public sealed partial record Account(string Name, IReadOnlyList<string> Roles, ClusterRole? OwnRole = null)
+{
+    /// <summary>
+    /// These privileges allow what clients, health checks and Beats ask when they connect: <c>GET /</c>, health,
+    /// licence and <c>_xpack</c>.
+    /// </summary>
+    internal static readonly string[] Greeting =
+    [
+        "cluster:monitor/main",
+        "cluster:monitor/health",
+        "cluster:monitor/xpack/license/get",
+        "cluster:monitor/xpack/info",
+    ];
+
+    /// <summary>True when a file of the repository declares it, false when a command made it.</summary>
+    public bool Declared { get; init; }
+
+    /// <summary>
+    /// True when the account was taken out of the file that declared it. It cannot log in until it is back.
+    /// </summary>
+    internal bool IsDisabled { get; init; }
+
+    /// <summary>
+    /// Null while nobody has chosen: a login that exists then keeps its choice, and a new one gets no API key.
+    /// </summary>
+    internal KeyChoice? Key { get; init; }
+
+    /// <summary>True for a declared person who may change their password. SSM then has only the first one.</summary>
+    internal bool OwnsPassword { get; init; }
+
+    /// <summary>
+    /// The target that manages the account. An account that has only the team's roles counts as a reader.
+    /// </summary>
+    internal string Target
+    {
+        get
+        {
+            if (Roles.Intersect(Application(Name).Roles).Any()) return nameof(Application);
+            if (Roles.Intersect(Monitoring(Name).Roles).Any()) return nameof(Monitoring);
+            return Roles.Intersect(Shipper(Name, []).Roles).Any() ? nameof(Shipper) : nameof(Reader);
+        }
+    }
+
+    /// <summary>The command that creates what the account lacks, and prints what its clients need.</summary>
+    internal Advice Command => Advice.To(Target).With($"--{Target.ToLowerInvariant()}-name", Name);
+
+    /// <summary>An application's rights; null while nobody has chosen them.</summary>
+    internal ApplicationRights? Rights { get; private init; }
+
+    /// <summary>
+    /// True for an application whose rights nobody has chosen: if it exists, it keeps those that it has.
+    /// </summary>
+    internal bool KeepsItsRights =>
+        Rights is null && JsonNode.DeepEquals(OwnRole?.ToJson(), Application(Name).OwnRole!.ToJson());
+
+    /// <summary>
+    /// Returns an application. It may use the index of its name, and those that begin with its name and a hyphen.
+    /// </summary>
+    public static Account Application(string name)
+    {
+        var role = ApplicationRole.For(name, ApplicationRights.Narrow);
+        return new(name, [role.Name], role);
+    }
+
+    /// <summary>Returns a copy of this application that has the given rights.</summary>
+    internal Account WithRights(ApplicationRights rights) =>
+        this with { Rights = rights, OwnRole = ApplicationRole.For(Name, rights) };
+
+    /// <summary>
+    /// Returns a shipper. It may add documents, and make the indices or data streams for them. It cannot read, replace
+    /// or delete a document.
+    /// </summary>
+    /// <param name="indices">Names or patterns.</param>
+    internal static Account Shipper(string name, IEnumerable<string> indices) =>
+        With(name, $"quorum_shipper_{name}", indices, ["create_doc", "auto_configure"]);
+
+    /// <summary>Returns a metrics collector. It sees statistics, and no document.</summary>
+    internal static Account Monitoring(string name)
+    {
+        var role = MonitoringRole.For(name);
+        return new(name, [role.Name], role);
+    }
+
+    /// <param name="indices">Names or patterns.</param>
+    public static Account Reader(string name, IEnumerable<string> indices) =>
+        With(name, $"quorum_reader_{name}", indices, ["read", "view_index_metadata"]);
+
+    internal bool IsReader => Roles.Intersect(Reader(Name, []).Roles).Any();
+
+    /// <summary>A reader may use the cluster's Kibana, if it has one.</summary>
+    internal Account WithKibana(bool hasKibana) =>
+        hasKibana && IsReader && OwnRole is not null
+            ? this with { OwnRole = OwnRole with { UsesKibana = true } }
+            : this;
+
+    /// <returns>What a valid name looks like; null when the name is valid.</returns>
+    public static string? NameProblem(string name)
+    {
+        if (!ValidName().IsMatch(name))
+            return "up to 40 lower-case letters, digits and . _ -, beginning with a letter, e.g. shop";
+        if (name.StartsWith("quorum", StringComparison.Ordinal))
+            return "a name that does not begin with quorum: those are the pipeline's";
+
+        return null;
+    }
+
+    /// <inheritdoc cref="NameProblem"/>
+    public static string? ApplicationNameProblem(string name)
+    {
+        var problem = NameProblem(name);
+        if (problem is not null) return problem;
+        if (!name.Contains('-')) return null;
+
+        var first = name.Split('-')[0];
+        return $"a name without a hyphen, e.g. {name.Replace('-', '_')}: "
+            + $"the indices {first}-* would also belong to an application {first}";
+    }
+
+    private static Account With(string name, string role, IEnumerable<string> indices, string[] rights)
+    {
+        var indexRights = indices.Distinct().Select(pattern => new IndexRights(pattern, rights));
+        var ownRole = new ClusterRole(role, [.. Greeting], [.. indexRights]);
+        return new(name, [role], ownRole);
+    }
+
+    [GeneratedRegex(@"^[a-z][a-z0-9._-]{0,39}\z")]
+    private static partial Regex ValidName();
+}

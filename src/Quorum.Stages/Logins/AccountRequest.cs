@@ -1,0 +1,127 @@
+using System.Text.RegularExpressions;
+using Quorum.Foundation;
+using Quorum.Logins;
+using Quorum.Secrets;
+using Quorum.Settings;
+
+namespace Quorum.Applications;
+
+/// <summary>The kind of an account. Each value has the name of the target that manages it.</summary>
+public enum AccountKind { Application, Reader, Shipper, Monitoring }
+
+public enum LoginAction { Create, Rotate, Retire, Remove }
+
+/// <summary>The checked parameters of the targets Application, Reader, Shipper and Monitoring.</summary>
+/// <param name="Name">Null lists the accounts.</param>
+/// <param name="Indices">What a reader may read, or a shipper may append to.</param>
+public sealed partial record AccountRequest(
+    AccountKind Kind, string? Name, LoginAction Action, IReadOnlyList<string> Indices)
+{
+    /// <summary>Null leaves an application the rights that it has, and gives a new one the narrow ones.</summary>
+    internal ApplicationRights? Rights { get; init; }
+
+    /// <summary>Null leaves a login with or without an API key, as it is.</summary>
+    internal KeyChoice? Key { get; init; }
+
+    /// <exception cref="InputException">With every wrong value.</exception>
+    public static AccountRequest Read(AccountKind kind, string? name, string? action, string? indices = null) =>
+        Read(kind, name, action, indices, rights: null);
+
+    /// <exception cref="InputException">With every wrong value.</exception>
+    internal static AccountRequest Read(
+        AccountKind kind, string? name, string? action, string? indices, string? rights, string? key = null)
+    {
+        var problems = new List<InputProblem>();
+
+        var onlyLists = (name ?? action ?? indices ?? rights ?? key) is null;
+        if (!onlyLists) CheckName(kind, name ?? "", problems);
+
+        var chosenAction = ReadAction(action, problems);
+
+        // Indices, rights and a key can be chosen only together with the action Create.
+        var conflict = chosenAction == LoginAction.Create ? null : $"leave it out with --login-action {action}";
+        var patterns = ReadIndices(kind, indices, conflict, problems);
+        var chosenRights = ReadRights(rights, conflict, problems);
+        var chosenKey = ReadKey(key, conflict, problems);
+
+        if (problems.Count > 0) throw new InputException(problems);
+        return new(kind, name, chosenAction, patterns) { Rights = chosenRights, Key = chosenKey };
+    }
+
+    private static void CheckName(AccountKind kind, string name, List<InputProblem> problems)
+    {
+        var isApplication = kind == AccountKind.Application;
+        var expected = isApplication ? Account.ApplicationNameProblem(name) : Account.NameProblem(name);
+        if (expected is not null) problems.Add(new($"{kind}Name", name, $"expected {expected}"));
+    }
+
+    private static LoginAction ReadAction(string? action, List<InputProblem> problems)
+    {
+        var chosen = LoginAction.Create;
+        if (action is null) return chosen;
+
+        var isKnown = action.All(char.IsAsciiLetter) && Enum.TryParse(action, ignoreCase: true, out chosen);
+        if (!isKnown) problems.Add(new(nameof(LoginAction), action, "expected create, rotate, retire or remove"));
+        return chosen;
+    }
+
+    private static string[] ReadIndices(
+        AccountKind kind, string? indices, string? conflict, List<InputProblem> problems)
+    {
+        if (indices is null) return [];
+
+        var parameter = $"{kind}Indices";
+        string[] patterns = [.. TypedText.Items(indices)];
+        foreach (var pattern in patterns.Where(pattern => !IndexPattern().IsMatch(pattern)))
+            problems.Add(new(parameter, pattern, "expected an index's name or a pattern in lower case, e.g. shop-*"));
+
+        if (conflict is not null) problems.Add(new(parameter, indices, conflict));
+        return patterns;
+    }
+
+    private static ApplicationRights? ReadRights(string? rights, string? conflict, List<InputProblem> problems)
+    {
+        if (rights is null) return null;
+
+        var chosen = ApplicationRole.Parse(rights);
+        if (chosen is null) problems.Add(new(nameof(ApplicationRights), rights, $"expected {ApplicationRole.Choices}"));
+        else if (conflict is not null) problems.Add(new(nameof(ApplicationRights), rights, conflict));
+        return chosen;
+    }
+
+    private static KeyChoice? ReadKey(string? key, string? conflict, List<InputProblem> problems)
+    {
+        if (key is null) return null;
+
+        // The message does not repeat a wrong value, because somebody may have pasted a key.
+        var chosen = KeyChoice.Parse(key);
+        if (chosen is null) problems.Add(new("LoginKey", InputProblem.Secret, $"expected {KeyChoice.Choices}"));
+        else if (conflict is not null) problems.Add(new("LoginKey", key, conflict));
+        return chosen;
+    }
+
+    /// <summary>Returns the command that runs another action on the same account.</summary>
+    public string Command(LoginAction action) => AdviceTo(action).ToString();
+
+    /// <inheritdoc cref="Command"/>
+    internal Advice AdviceTo(LoginAction action) =>
+        action == LoginAction.Create ? Named : Named.With("--login-action", $"{action}".ToLowerInvariant());
+
+    /// <summary>The command with all its options. A key is chosen by a word, so none of them is a secret.</summary>
+    internal Advice Typed
+    {
+        get
+        {
+            var command = AdviceTo(Action);
+            var indices = string.Join('+', Indices);
+            if (indices.Length > 0) command = command.With($"--{Kind}-indices".ToLowerInvariant(), indices);
+            if (Rights is { } rights) command = command.With("--application-rights", ApplicationRole.Word(rights));
+            return Key is null ? command : command.With("--login-key", Key);
+        }
+    }
+
+    private Advice Named => Advice.To($"{Kind}").With($"--{Kind}-name".ToLowerInvariant(), Name?.ToLowerInvariant());
+
+    [GeneratedRegex("""^(?![-_+])[^\p{Lu}\p{C}\s\\/"<>|,#:]{1,255}\z""")]
+    private static partial Regex IndexPattern();
+}

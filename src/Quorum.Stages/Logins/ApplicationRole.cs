@@ -1,0 +1,75 @@
+using System.Text.Json.Nodes;
+using Quorum.Secrets;
+
+namespace Quorum.Logins;
+
+/// <summary>How much an application may do with its own indices.</summary>
+internal enum ApplicationRights
+{
+    Narrow,
+
+    /// <summary>
+    /// Also allows rollover. Elasticsearch does not check the name of the new index, so it can be somebody else's.
+    /// </summary>
+    Rollover,
+
+    /// <summary>
+    /// Earlier releases gave these rights. Nobody can ask for them, but a login that has them keeps them, because its
+    /// program may use them.
+    /// </summary>
+    Wide,
+}
+
+/// <summary>The role of an application, for each kind of <see cref="ApplicationRights"/>.</summary>
+internal static class ApplicationRole
+{
+    public const string Prefix = "quorum_application_";
+
+    public const string Choices = "narrow or rollover";
+
+    // The privilege manage is left out: rollover, clone, split, shrink and downsample make an index whose name nobody
+    // checks.
+    private static readonly string[] Narrow =
+    [
+        "read", "write", "view_index_metadata", "monitor", "create_index", "delete_index", "auto_configure",
+        "maintenance", // refresh, flush and force merge
+        "indices:admin/mapping/put", "indices:admin/settings/update",
+        "indices:admin/aliases", // Elasticsearch checks both the index and the alias
+        "indices:admin/open", "indices:admin/close", "indices:admin/block/",
+        "indices:admin/analyze", "indices:admin/reload_analyzers", "indices:admin/cache/clear",
+    ];
+
+    public static ClusterRole For(string application, ApplicationRights rights)
+    {
+        string[] privileges = rights switch
+        {
+            ApplicationRights.Narrow => Narrow,
+            ApplicationRights.Rollover => [.. Narrow, "indices:admin/rollover"],
+            _ => ["manage", "read", "write"],
+        };
+        IndexRights[] indices = [new(application, privileges), new($"{application}-*", privileges)];
+
+        return new(Prefix + application, [.. Account.Greeting], indices)
+        {
+            RightsMark = rights == ApplicationRights.Wide ? null : Word(rights),
+        };
+    }
+
+    /// <summary>
+    /// Reads the rights from the role's mark and not from its privileges, because a privilege that somebody added by
+    /// hand must not count as one to keep.
+    /// </summary>
+    /// <param name="role">The role as the cluster stores it.</param>
+    public static ApplicationRights RightsOf(JsonNode role) =>
+        Parse(role["metadata"]?[ClusterRole.RightsKey]?.ToString()) ?? ApplicationRights.Wide;
+
+    /// <returns>Null unless it is one of <see cref="Choices"/>.</returns>
+    public static ApplicationRights? Parse(string? word) => word?.ToLowerInvariant() switch
+    {
+        "narrow" => ApplicationRights.Narrow,
+        "rollover" => ApplicationRights.Rollover,
+        _ => null,
+    };
+
+    public static string Word(ApplicationRights rights) => $"{rights}".ToLowerInvariant();
+}

@@ -1,0 +1,359 @@
+using System.Text.Json.Nodes;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Logins;
+
+namespace Quorum.Secrets;
+
+/// <summary>
+/// Keeps accounts in the cluster and their logins in SSM. An account has two users that take turns, <c>shop-a</c> and
+/// <c>shop-b</c>, so that the old password works until every client has the new one. The login is published last, so it
+/// always works. Its API key, if it has one, follows it.
+/// </summary>
+/// <param name="client">
+/// Needs <c>manage_security</c>; for <see cref="ListAsync"/>, only the right to read users.
+/// </param>
+public sealed class ClusterAccounts(SecretStore store, SecretNames names, ElasticsearchClient client)
+{
+    internal const string AccountKey = "quorum_account";
+    internal const string DeclaredKey = "quorum_declared";
+    internal const string DisabledKey = "quorum_disabled";
+    internal const string OwnPasswordKey = "quorum_own_password";
+
+    // A user that somebody had disabled by hand stays so when its account comes back.
+    internal const string ByQuorum = "by quorum", ByHand = "by hand";
+
+    internal AccountKeys Keys { get; } = new(store, names, client, client.Clock);
+
+    /// <summary>Returns the accounts in the cluster, with their roles by name only. It reads no secret.</summary>
+    public async Task<IReadOnlyList<Account>> ListAsync(CancellationToken cancellation) =>
+        Of(await client.UsersAsync([], cancellation));
+
+    /// <summary>The accounts that these users belong to.</summary>
+    internal static IReadOnlyList<Account> Of(IEnumerable<NativeUser> users) =>
+    [
+        .. users.Where(user => AccountOf(user) is not null).DistinctBy(AccountOf)
+            .Select(user => new Account(AccountOf(user)!, user.Roles)
+            {
+                Declared = IsDeclared(user),
+                IsDisabled = IsDisabled(user),
+                OwnsPassword = OwnsPassword(user),
+                Key = KeyChoice.In(user.Metadata),
+            })
+            .OrderBy(account => account.Name, StringComparer.Ordinal),
+    ];
+
+    /// <summary>Creates the account, or enables it and gives it these roles. An existing password stays.</summary>
+    /// <remarks>The rights of an existing <see cref="Account.Application"/> stay too.</remarks>
+    /// <returns>False when nothing had to change.</returns>
+    /// <exception cref="StageException">Somebody else made a user of its name.</exception>
+    public async Task<bool> EnsureAsync(Account account, CancellationToken cancellation)
+    {
+        if (account.Key is { IsWanted: true })
+        {
+            var users = await UsersAsync(account.Name, cancellation);
+            if (!users.Any(AccountKeys.MayHaveKey)) await Keys.RequireTunnelAsync(account.Name, cancellation);
+        }
+
+        var changed = await EnsurePasswordAsync(account, cancellation);
+        var hasNewKey = await AlignKeysAsync(account.Name, cancellation);
+        return changed || hasNewKey;
+    }
+
+    /// <summary>Does what <see cref="EnsureAsync"/> does, but leaves the account's API key alone.</summary>
+    internal async Task<bool> EnsurePasswordAsync(Account account, CancellationToken cancellation)
+    {
+        var users = await UsersAsync(account.Name, cancellation);
+        account = await WithKeptRightsAsync(account, cancellation);
+        var storedKey = KeyChoice.In(users.Count > 0 ? users[0].Metadata : null);
+        account = account with { Key = account.Key ?? storedKey };
+
+        var role = account.OwnRole;
+        var roleChanged = role is not null && await client.PutRoleIfOtherAsync(role.Name, role.ToJson(), cancellation);
+        if (users.Count == 0 || users.Any(IsDisabled)) await ForgetDisabledAsync(account.Name, cancellation);
+
+        var usersChanged = await UpdateUsersAsync(account, users, cancellation);
+        var loginChanged = await EnsureLoginAsync(account, users, cancellation);
+        return roleChanged || usersChanged || loginChanged;
+    }
+
+    /// <returns>False when every user was already as the account wants it.</returns>
+    private async Task<bool> UpdateUsersAsync(
+        Account account, IReadOnlyList<NativeUser> users, CancellationToken cancellation)
+    {
+        var outdated = users.Where(user => !IsAsWanted(user)).ToList();
+        foreach (var user in outdated)
+        {
+            var enabled = user.Enabled || $"{user.Metadata[DisabledKey]}" == ByQuorum;
+            var wanted = UserOf(account, user.Username) with { Enabled = enabled };
+            await client.PutUserAsync(wanted, password: null, cancellation);
+        }
+
+        return outdated.Count > 0;
+
+        bool IsAsWanted(NativeUser user) =>
+            user.Roles.ToHashSet().SetEquals(account.Roles)
+            && KeyChoice.In(user.Metadata) == account.Key
+            && IsDeclared(user) == account.Declared
+            && OwnsPassword(user) == account.OwnsPassword
+            && !IsDisabled(user);
+    }
+
+    /// <returns>False when the published login already names one of the users.</returns>
+    private async Task<bool> EnsureLoginAsync(
+        Account account, IReadOnlyList<NativeUser> users, CancellationToken cancellation)
+    {
+        var login = await new LoginReader(store, names).CredentialsAsync(account.Name, cancellation);
+        if (users.Any(user => user.Username == login?.User)) return false;
+
+        // A known password is used again. Running clients may hold one that only the cluster or only the login has
+        // lost.
+        var name = login?.User ?? (users.Count == 1 ? users[0].Username : Twins(account.Name)[0]);
+        var password = login?.Password
+            ?? await store.ReadAsync(names.UserPassword(name), cancellation)
+            ?? Passwords.Make();
+        await PublishAsync(account.Name, UserOf(account, name), password, cancellation);
+        return true;
+    }
+
+    /// <summary>An application whose rights nobody has chosen gets those that the cluster has for it.</summary>
+    internal async Task<Account> WithKeptRightsAsync(Account account, CancellationToken cancellation)
+    {
+        if (!account.KeepsItsRights) return account;
+
+        var name = account.OwnRole!.Name;
+        var roles = await client.DefinitionsAsync($"/_security/role/{Uri.EscapeDataString(name)}", cancellation);
+        var stored = roles?[name];
+        return account.WithRights(stored is null ? ApplicationRights.Narrow : ApplicationRole.RightsOf(stored));
+    }
+
+    /// <summary>
+    /// Returns the applications that can log in and have the rights of an earlier release. It reads no secret.
+    /// </summary>
+    internal async Task<IReadOnlyList<Account>> WideApplicationsAsync(CancellationToken cancellation)
+    {
+        var roles = await client.DefinitionsAsync("/_security/role", cancellation);
+        if (roles is null) return [];
+
+        var accounts = await ListAsync(cancellation);
+        var enabled = accounts.Where(account => !account.IsDisabled);
+        return [.. enabled.Where(account => IsWide(roles[ApplicationRole.Prefix + account.Name]))];
+
+        static bool IsWide(JsonNode? role) =>
+            role is not null && ApplicationRole.RightsOf(role) == ApplicationRights.Wide;
+    }
+
+    /// <summary>
+    /// Adds the rights that an earlier release did not give. It changes only roles that commands made, because declared
+    /// roles follow their file.
+    /// </summary>
+    /// <param name="hasKibana">Readers get their rights in it.</param>
+    /// <returns>The roles that changed.</returns>
+    internal async Task<IReadOnlyList<string>> UpdateRolesAsync(bool hasKibana, CancellationToken cancellation)
+    {
+        var changed = new List<string>();
+        var accounts = await ListAsync(cancellation);
+        foreach (var account in accounts.Where(account => !account.Declared))
+        {
+            var name = account.Roles.Intersect(OwnRoles(account.Name)).FirstOrDefault();
+            if (name is null) continue;
+
+            var path = $"/_security/role/{Uri.EscapeDataString(name)}";
+            var definitions = await client.DefinitionsAsync(path, cancellation);
+            if (definitions?[name] is not JsonObject role) continue;
+
+            var before = role.DeepClone();
+            AddMissingRights(role, usesKibana: hasKibana && account.IsReader);
+            if (JsonNode.DeepEquals(before, role)) continue;
+
+            await client.DefineAsync(path, role, cancellation);
+            changed.Add(name);
+        }
+
+        return changed;
+    }
+
+    private static void AddMissingRights(JsonObject role, bool usesKibana)
+    {
+        var rights = role["cluster"]!.AsArray();
+        var missing = Account.Greeting.Except(rights.GetValues<string>()).ToList();
+        foreach (var right in missing) rights.Add((JsonNode)right);
+
+        if (usesKibana && role["applications"] is JsonArray { Count: 0 } applications)
+            applications.Add(ClusterRole.InKibana);
+    }
+
+    /// <summary>Publishes a new login. The former one works until <see cref="RetireAsync"/>.</summary>
+    /// <returns>
+    /// False, with no new login, when the last rotation's former login still works: clients may depend on it.
+    /// </returns>
+    public async Task<bool> RotateAsync(string account, CancellationToken cancellation)
+    {
+        var users = await UsersAsync(account, cancellation);
+        if (users is not [var present])
+        {
+            // The last rotation may have been interrupted before it had made its key.
+            await Keys.AlignAsync(account, users, cancellation);
+            return false;
+        }
+
+        if (AccountKeys.MayHaveKey(present)) await Keys.RequireTunnelAsync(account, cancellation);
+
+        var next = Twins(account).Single(name => name != present.Username);
+        await PublishAsync(account, present with { Username = next }, Passwords.Make(), cancellation);
+        await AlignKeysAsync(account, cancellation);
+        return true;
+    }
+
+    /// <summary>Returns the name of the account's user, or null during a rotation, when it has two.</summary>
+    internal async Task<string?> OnlyUserAsync(string account, CancellationToken cancellation)
+    {
+        var users = await UsersAsync(account, cancellation);
+        return users is [var only] ? only.Username : null;
+    }
+
+    /// <summary>Finishes a rotation from this user to its twin, wherever an earlier run has ended.</summary>
+    internal async Task FinishRotationAsync(string account, string former, CancellationToken cancellation)
+    {
+        var login = await new LoginReader(store, names).CredentialsAsync(account, cancellation);
+        var users = await UsersAsync(account, cancellation);
+        var present = users.FirstOrDefault(user => user.Username == former);
+        if (present is not null && login?.User == former)
+        {
+            var next = Twins(account).Single(name => name != former);
+            await PublishAsync(account, present with { Username = next }, Passwords.Make(), cancellation);
+        }
+
+        await AlignKeysAsync(account, cancellation);
+    }
+
+    /// <summary>Deletes the user that the published login does not name, and ends its API keys.</summary>
+    /// <returns>False when there is none.</returns>
+    /// <exception cref="StageException">
+    /// The present API key was only made now, so no client can have it yet.
+    /// </exception>
+    public async Task<bool> RetireAsync(string account, CancellationToken cancellation)
+    {
+        var login = await new LoginReader(store, names).CredentialsAsync(account, cancellation);
+        if (login is null) return false;
+
+        var users = await UsersAsync(account, cancellation);
+        var former = users.FirstOrDefault(user => user.Username != login.User);
+        if (former is null) return false;
+
+        var hasNewKey = await Keys.AlignAsync(account, users, cancellation);
+        if (hasNewKey)
+            throw new StageException(
+                $"Nothing was retired: {account} got its new API key only now, "
+                    + "so its clients still have the former one.",
+                $"restart what uses {account}, then {Advice.Again}");
+
+        await Keys.AlignAsync(account, [.. users.Except([former])], cancellation);
+        await DeleteUserAsync(former.Username, cancellation);
+        return true;
+    }
+
+    /// <summary>Deletes the account's login, own role and users, and ends its API keys. Its indices stay.</summary>
+    public async Task RemoveAsync(string account, CancellationToken cancellation)
+    {
+        var users = await UsersAsync(account, cancellation);
+        await store.DeleteAsync(names.Login(account), cancellation);
+        await ForgetDisabledAsync(account, cancellation);
+
+        await Keys.AlignAsync(account, users: [], cancellation);
+        foreach (var gone in Twins(account).Except(users.Select(user => user.Username)))
+            await client.InvalidateApiKeysOfAsync(gone, cancellation);
+
+        foreach (var role in OwnRoles(account)) await client.DeleteRoleAsync(role, cancellation);
+
+        // The users go last, because a second run needs them to find what an interrupted one left.
+        foreach (var user in users) await DeleteUserAsync(user.Username, cancellation);
+    }
+
+    /// <summary>
+    /// Shuts the account out until <see cref="EnsureAsync"/> is called. Its passwords and its own role stay, and it no
+    /// longer counts as declared.
+    /// </summary>
+    /// <remarks>Its API keys end for good: Elasticsearch cannot suspend a key.</remarks>
+    internal async Task DisableAsync(string account, CancellationToken cancellation)
+    {
+        var users = await UsersAsync(account, cancellation);
+        foreach (var user in users.Where(user => user.Enabled || !IsDisabled(user)))
+        {
+            var disabled = UserOf(new(account, user.Roles), user.Username) with { Enabled = false };
+            disabled.Metadata[DisabledKey] = user.Enabled ? ByQuorum : ByHand;
+            await client.PutUserAsync(disabled, password: null, cancellation);
+        }
+
+        await store.WriteAsync(names.Disabled(account), "true", overwrite: true, cancellation);
+        await Keys.AlignAsync(account, users: [], cancellation);
+        foreach (var user in Twins(account)) await client.InvalidateApiKeysOfAsync(user, cancellation);
+    }
+
+    private async Task ForgetDisabledAsync(string account, CancellationToken cancellation)
+    {
+        var mark = await store.ReadAsync(names.Disabled(account), cancellation);
+        if (mark is not null) await store.DeleteAsync(names.Disabled(account), cancellation);
+    }
+
+    private async Task<bool> AlignKeysAsync(string account, CancellationToken cancellation) =>
+        await Keys.AlignAsync(account, await UsersAsync(account, cancellation), cancellation);
+
+    private async Task DeleteUserAsync(string user, CancellationToken cancellation)
+    {
+        await store.DeleteAsync(names.UserPassword(user), cancellation);
+        await Keys.DeleteUserAsync(user, cancellation);
+    }
+
+    private async Task PublishAsync(string account, NativeUser user, string password, CancellationToken cancellation)
+    {
+        var parameter = names.UserPassword(user.Username);
+        await store.WriteSecretAsync(parameter, password, overwrite: true, cancellation);
+        await client.PutUserAsync(user, new SecretInBody(parameter, password), cancellation);
+
+        var login = $"{user.Username}:{password}";
+        await store.WriteSecretAsync(names.Login(account), login, overwrite: true, cancellation);
+    }
+
+    private async Task<IReadOnlyList<NativeUser>> UsersAsync(string account, CancellationToken cancellation)
+    {
+        var users = await client.UsersAsync(Twins(account), cancellation);
+        var foreign = users.FirstOrDefault(user => AccountOf(user) != account);
+        if (foreign is null) return users;
+
+        throw new StageException(
+            $"{account} needs the user {foreign.Username}, which somebody made by hand.",
+            "choose another name, or delete that user");
+    }
+
+    private static string[] OwnRoles(string account) =>
+    [
+        .. Account.Application(account).Roles,
+        .. Account.Reader(account, []).Roles,
+        .. Account.Shipper(account, []).Roles,
+        .. Account.Monitoring(account).Roles,
+    ];
+
+    internal static string[] Twins(string account) => [$"{account}-a", $"{account}-b"];
+
+    private static NativeUser UserOf(Account account, string name)
+    {
+        var metadata = new JsonObject
+        {
+            ["managed_by"] = "quorum",
+            [AccountKey] = account.Name,
+            [DeclaredKey] = account.Declared,
+        };
+        if (account.Key is { IsWanted: true }) metadata[KeyChoice.Field] = $"{account.Key}";
+        if (account.OwnsPassword) metadata[OwnPasswordKey] = true;
+        return new(name, account.Roles, metadata);
+    }
+
+    internal static string? AccountOf(NativeUser user) => user.Metadata[AccountKey]?.ToString();
+
+    private static bool IsDisabled(NativeUser user) => user.Metadata[DisabledKey] is not null;
+
+    private static bool OwnsPassword(NativeUser user) => user.Metadata[OwnPasswordKey] is not null;
+
+    private static bool IsDeclared(NativeUser user) => user.Metadata[DeclaredKey]?.ToString() == "true";
+}

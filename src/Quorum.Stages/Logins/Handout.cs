@@ -1,0 +1,133 @@
+using System.Text.Json;
+using Quorum.Foundation;
+using Quorum.Provisioning;
+using Quorum.Secrets;
+using Quorum.Settings;
+
+namespace Quorum.Logins;
+
+/// <summary>
+/// What an application's developers need to reach the cluster. It names the secret, and never holds it.
+/// </summary>
+/// <param name="caPem">Null when the cluster has no security.</param>
+internal sealed class Handout(QuorumSettings settings, InfraOutputs infra, string name, Uri address, string? caPem)
+{
+    private static readonly (string File, string Resource, string Program)[] AllSamples =
+    [
+        ("hello.cs", "hello.cs.txt", "dotnet run"),
+        ("hello.py", "hello.py", "python3"),
+        ("hello.mjs", "hello.mjs", "node"),
+    ];
+
+    private readonly SecretNames _names = new(infra.ParameterPath, infra.ClusterName);
+    private readonly string _url = address.GetLeftPart(UriPartial.Authority);
+    private readonly string _folder = $"artifacts/applications/{name}";
+
+    public bool HasKey { get; init; }
+
+    /// <summary>Other logins get no samples, because those write and search.</summary>
+    public bool IsApplication { get; init; }
+
+    public (string Name, string Value)[] Facts =>
+    [
+        ("Address", _url),
+        .. IsApplication ? new[] { ("Indices", $"{name}, {name}-*") } : [],
+        .. Secrets,
+        ("Security group", infra.ClientSecurityGroupId ?? $"{infra.ClusterName}-clients"),
+    ];
+
+    private (string File, string Resource, string Program)[] Samples => IsApplication ? AllSamples : [];
+
+    private IEnumerable<(string Name, string Arn)> Secrets =>
+        Parameters().Select(each => (each.Name, infra.ParameterArn(each.Parameter)));
+
+    public static string CommandToRead(QuorumSettings settings, InfraOutputs infra, string parameter) =>
+        $"{settings.AwsCli} --region {infra.Region} ssm get-parameter --with-decryption "
+        + $"--name {parameter} --query Parameter.Value --output text";
+
+    public async Task WriteAsync(CancellationToken cancellation)
+    {
+        var folder = Directory.CreateDirectory(Path.Combine(settings.Root, _folder)).FullName;
+        foreach (var (file, text) in Files())
+            await File.WriteAllTextAsync(Path.Combine(folder, file), text, cancellation);
+    }
+
+    public IEnumerable<string> Lines()
+    {
+        foreach (var (fact, value) in Facts) yield return $"{fact,-16}{value}";
+
+        var policy = caPem is null ? "" : ", and policy.json for the task's execution role";
+        yield return $"{"For ECS",-16}{_folder}/container.json{policy}";
+        yield return $"{"For bash",-16}source {_folder}/env.sh";
+        foreach (var (file, _, program) in Samples) yield return $"{"A sample",-16}{program} {_folder}/{file}";
+        yield return "";
+    }
+
+    private IEnumerable<(string Name, string Parameter)> Parameters()
+    {
+        if (caPem is null) yield break;
+        yield return ("Login", _names.Login(name));
+        yield return ("CA", _names.TrustedCas);
+        if (!HasKey) yield break;
+        yield return ("API key", _names.ApiKey(name));
+        yield return ("API key pair", _names.ApiKeyPair(name));
+    }
+
+    private static string Variable(string secret) => $"ELASTICSEARCH_{secret.ToUpperInvariant().Replace(' ', '_')}";
+
+    private IEnumerable<(string File, string Text)> Files()
+    {
+        foreach (var (file, resource, _) in Samples) yield return (file, Sample(resource));
+        if (IsApplication)
+        {
+            // These empty files keep the repository's build settings away from hello.cs.
+            yield return ("Directory.Build.props", "<Project />\n");
+            yield return ("Directory.Build.targets", "<Project />\n");
+        }
+
+        yield return ("env.sh", Shell());
+        yield return ("container.json", Json(new
+        {
+            environment = new[] { new { name = "ELASTICSEARCH_URL", value = _url } },
+            secrets = Secrets.Select(secret => new { name = Variable(secret.Name), valueFrom = secret.Arn }),
+        }));
+
+        if (caPem is null) yield break;
+        yield return ("ca.crt", caPem);
+        yield return ("policy.json", Json(new { Version = "2012-10-17", Statement = Rights() }));
+    }
+
+    private IEnumerable<object> Rights()
+    {
+        var parameters = Secrets.Select(secret => secret.Arn);
+        yield return new { Effect = "Allow", Action = "ssm:GetParameters", Resource = parameters };
+
+        var key = infra.KmsKeyArn;
+        if (key is null) yield break;
+
+        // The key may be used only through SSM, because it also encrypts the volumes and the snapshots.
+        var viaSsm = new Dictionary<string, string> { ["kms:ViaService"] = $"ssm.{infra.Region}.amazonaws.com" };
+        var condition = new { StringEquals = viaSsm };
+        yield return new { Effect = "Allow", Action = "kms:Decrypt", Resource = key, Condition = condition };
+    }
+
+    private string Shell()
+    {
+        var url = $"export ELASTICSEARCH_URL={_url}\n";
+
+        // The samples prefer a key, and the shell may still have the key of another login.
+        var noKey = HasKey ? "" : "unset ELASTICSEARCH_API_KEY ELASTICSEARCH_API_KEY_PAIR\n";
+        var exports = Parameters().Select(each => Export(Variable(each.Name), each.Parameter));
+        return url + noKey + string.Concat(exports);
+
+        string Export(string variable, string parameter) => $"export {variable}=\"$({CommandToRead(settings, infra, parameter)})\"\n";
+    }
+
+    private string Sample(string resource)
+    {
+        using var reader = new StreamReader(typeof(Handout).Assembly.GetManifestResourceStream($"Quorum.{resource}")!);
+        return reader.ReadToEnd().Replace("/shop-", $"/{name}-", StringComparison.Ordinal);
+    }
+
+    private static string Json(object value) => JsonSerializer.Serialize(value, JsonFormats.Escaped) + "\n";
+}

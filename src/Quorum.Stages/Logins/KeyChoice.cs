@@ -1,0 +1,39 @@
+using System.Globalization;
+using System.Text.Json.Nodes;
+
+namespace Quorum.Logins;
+
+/// <summary>Whether a login has an API key, and for how long each of its keys works.</summary>
+/// <param name="Days">Null means that the keys do not expire.</param>
+internal sealed record KeyChoice(bool IsWanted, int? Days = null)
+{
+    /// <summary>The field of a user's metadata that holds the choice. A login without a key does not have it.</summary>
+    public const string Field = "quorum_api_key";
+
+    public const string Choices = "true, false, or the days until it expires, from 1d to 3650d";
+
+    private const int MaxDays = 3650;
+
+    public static KeyChoice None { get; } = new(IsWanted: false);
+
+    /// <returns>Null unless it is one of <see cref="Choices"/>.</returns>
+    public static KeyChoice? Parse(string? text)
+    {
+        var word = text?.ToLowerInvariant();
+        if (word is "true" or "yes") return new(IsWanted: true);
+        if (word is "false" or "no") return None;
+        if (word is not [.. var number, 'd'] || !number.All(char.IsAsciiDigit)) return null;
+
+        var isNumber = int.TryParse(number, CultureInfo.InvariantCulture, out var days);
+        return isNumber && days is >= 1 and <= MaxDays ? new(IsWanted: true, days) : null;
+    }
+
+    /// <param name="metadata">The metadata of one of the login's users.</param>
+    public static KeyChoice In(JsonNode? metadata) => Parse(metadata?[Field]?.ToString()) ?? None;
+
+    public override string ToString()
+    {
+        if (Days is not null) return $"{Days}d";
+        return IsWanted ? "true" : "false";
+    }
+}

@@ -1,0 +1,288 @@
+using Quorum.Applications;
+using Quorum.Clients.Access;
+using Quorum.Cluster;
+using Quorum.Foundation;
+using Quorum.Pipeline;
+using Quorum.Running;
+using Quorum.Secrets;
+using Quorum.Settings;
+
+namespace Quorum.Logins;
+
+/// <summary>Lets an application, a shipper, a collector or a reader in, changes its password and API key, or shuts it out.</summary>
+internal abstract record LoginCommand : Command
+{
+    /// <summary>The options, read and checked.</summary>
+    private AccountRequest Request { get => field ??= Read(); init; }
+
+    private string Verb => Request.Kind switch
+    {
+        AccountKind.Application => "use",
+        AccountKind.Shipper => "append to",
+        AccountKind.Monitoring => "see the statistics of the cluster and of the indices",
+        _ => "read",
+    };
+
+    /// <summary>Returns the command for a request that is read already.</summary>
+    public static LoginCommand For(AccountRequest request)
+    {
+        LoginCommand command = request.Kind switch
+        {
+            AccountKind.Application => new ApplicationCommand(request.Name, null, null, null),
+            AccountKind.Shipper => new ShipperCommand(request.Name, null, null, null),
+            AccountKind.Monitoring => new MonitoringCommand(request.Name, null, null),
+            _ => new ReaderCommand(request.Name, null, null),
+        };
+        return command with { Request = request };
+    }
+
+    public static StageOutcome Preview(AccountRequest request) => StageOutcome.Planned($"{request.Kind}", request switch
+    {
+        { Name: null } => "would list who has a login",
+        { Key.IsWanted: true } => $"would create or update the role, user, login and API key of {request.Name}",
+        { Key.IsWanted: false } =>
+            $"would create or update the role, user and login of {request.Name}, and end its API key",
+        { Rights: { } rights } =>
+            $"would create or update the login of {request.Name}, with the rights \"{ApplicationRole.Word(rights)}\"",
+        { Action: LoginAction.Create } => $"would create or update the role, user and login of {request.Name}",
+        { Action: LoginAction.Rotate } => $"would give {request.Name} a new login, and keep the former one working",
+        { Action: LoginAction.Retire } => $"would delete the former login of {request.Name}",
+        _ => $"would delete the role, users and login of {request.Name}, and no index",
+    });
+
+    public override Advice Finish => Request.Typed;
+
+    public override void Check() => _ = Request;
+
+    /// <summary>
+    /// A call that was refused leaves a login half made. The command's own refusals do not, but what an interrupted run
+    /// has left stays recorded for as long as the login still takes that change.
+    /// </summary>
+    public override async Task<bool> LeavesWorkAsync(CommandRun run, Exception failure)
+    {
+        if (failure is not StageException { InnerException: null }) return true;
+        if (run.Work.Resumed is null || Request.Action == LoginAction.Retire) return false;
+
+        var cluster = await run.ClusterAsync();
+        var superuser = await cluster.ClientAsync(ClusterUse.Admin, run.Cancellation);
+        var accounts = new ClusterAccounts(cluster.Secrets.Store, cluster.Secrets.Names, superuser);
+        var all = await accounts.ListAsync(run.Cancellation);
+
+        var present = all.FirstOrDefault(account => account.Name == Request.Name);
+        if (present is null || present.IsDisabled || present.Target != $"{Request.Kind}") return false;
+        return !present.Declared || Request.Action == LoginAction.Rotate;
+    }
+
+    public override async Task<StageOutcome> RunAsync(CommandRun run)
+    {
+        var cluster = await run.ClusterAsync();
+        if (!await cluster.HasFormedAsync(run.Cancellation))
+            throw new StageException("The cluster has not formed yet.", Advice.Deploy);
+
+        var admin = await cluster.LoginAsync(ClusterUse.Admin, run.Cancellation);
+        var outcome = admin is null
+            ? Outcome(changed: false, "this cluster has no security: anybody may use any index, without a login")
+            : await ManageAsync(run, cluster);
+
+        if (Request is not { Kind: not AccountKind.Reader, Action: LoginAction.Create, Name: { } name }) return outcome;
+        return await HandOutAsync(run, cluster, outcome, name, admin?.CaPem);
+    }
+
+    public override Task<StageOutcome> PreviewAsync(CommandRun run) => Task.FromResult(Preview(Request));
+
+    /// <exception cref="InputException">An option is wrong.</exception>
+    protected abstract AccountRequest Read();
+
+    private async Task<StageOutcome> ManageAsync(CommandRun run, ProvisionedCluster cluster)
+    {
+        var superuser = await cluster.ClientAsync(ClusterUse.Admin, run.Cancellation);
+        var accounts = new ClusterAccounts(cluster.Secrets.Store, cluster.Secrets.Names, superuser);
+        var all = await accounts.ListAsync(run.Cancellation);
+        if (Request.Name is not { } name) return List(run.Output, all);
+
+        var present = all.FirstOrDefault(account => account.Name == name);
+        var wanted = Wanted(name).WithKibana(cluster.Infra.Kibana is not null);
+        if (present is not null) RequireOwnName(present, wanted);
+
+        var outcome = Request.Action == LoginAction.Create
+            ? await CreateAsync(accounts, wanted, present, run.Cancellation)
+            : await ChangeAsync(run, accounts, name, present);
+        if (Request is { Kind: AccountKind.Reader, Action: LoginAction.Create or LoginAction.Rotate })
+        {
+            var reading = Handout.CommandToRead(run.Settings, cluster.Infra, cluster.Secrets.Names.Login(name));
+            run.Output.Say($"To pass the login on to a person without AWS rights, read it: {reading}");
+        }
+
+        return accounts.Keys.AddTo(outcome);
+    }
+
+    private StageOutcome List(IOutput output, IReadOnlyList<Account> accounts)
+    {
+        foreach (var account in accounts)
+        {
+            var key = account.Key is { IsWanted: true } ? ", with an API key" : "";
+            var state = account switch
+            {
+                { IsDisabled: true } => " (disabled)",
+                { Declared: true } => " (declared)",
+                _ => "",
+            };
+            output.Say($"{account.Name,-20} {Words.List(account.Roles)}{key}{state}");
+        }
+
+        var outcome = Outcome(changed: false, Words.Count(accounts.Count, "login"));
+        return accounts.Count == 0 ? outcome.Advising(Advice.FirstApplication) : outcome;
+    }
+
+    private Account Wanted(string name)
+    {
+        var account = Request.Kind switch
+        {
+            AccountKind.Application => Account.Application(name),
+            AccountKind.Shipper => Account.Shipper(name, Request.Indices),
+            AccountKind.Monitoring => Account.Monitoring(name),
+            _ => Account.Reader(name, Request.Indices),
+        };
+        return Request.Rights is { } rights ? account.WithRights(rights) : account;
+    }
+
+    /// <summary>Refuses to change a login that <c>users.yml</c> declares, or one of another kind.</summary>
+    private void RequireOwnName(Account present, Account wanted)
+    {
+        var name = present.Name;
+        var changesEntry = Request.Indices.Count > 0 || Request.Rights is not null || Request.Key is not null;
+        if (present.Declared && (Request.Action == LoginAction.Remove || changesEntry))
+            throw new StageException(
+                $"{name} is declared in cluster/users.yml.", $"change it there, then {Advice.Deploy}");
+
+        if (present.Target == wanted.Target) return;
+
+        var owner = present.Target switch
+        {
+            nameof(AccountKind.Application) => "an application",
+            nameof(AccountKind.Shipper) => "a shipper",
+            nameof(AccountKind.Monitoring) => "a metrics collector",
+            _ => "a reader",
+        };
+        throw new StageException(
+            $"A login named {name} exists already. It belongs to {owner}, so {Name} cannot use or change it.",
+            $"choose another name, or change that login with {Advice.To(present.Target)}");
+    }
+
+    private async Task<StageOutcome> CreateAsync(
+        ClusterAccounts accounts, Account wanted, Account? present, CancellationToken cancellation)
+    {
+        var indices = Words.List(wanted.OwnRole!.Indices.Select(rights => rights.Pattern));
+        if (present is null && indices.Length == 0) throw IndicesAreMissing(wanted);
+
+        var keepsRights = present is not null && (present.Declared || indices.Length == 0);
+        var account = keepsRights ? present! : await accounts.WithKeptRightsAsync(wanted, cancellation);
+        var changed = await accounts.EnsureAsync(account with { Key = Request.Key }, cancellation);
+
+        var summary = keepsRights ? $"{wanted.Name} has a login" : $"{wanted.Name} may {Verb} {indices}";
+        var tool = Advice.To(wanted.OwnRole.UsesKibana ? "Kibana" : "Connect");
+        var next = Request.Kind == AccountKind.Monitoring ? Advice.Docs("metrics") : tool.With("--connect-as", wanted.Name);
+        var outcome = Outcome(changed, summary).Advising(next);
+
+        var changesLife = Request.Key is { IsWanted: true }
+            && present?.Key is { IsWanted: true }
+            && Request.Key != present.Key;
+        if (changesLife)
+        {
+            var rotate = Request.AdviceTo(LoginAction.Rotate);
+            outcome = outcome.With(StageOutcome.Warning, $"only its next API key gets the new life: {rotate}");
+        }
+
+        return account.Rights is { } kind ? outcome.With("Rights", ApplicationRole.Word(kind)) : outcome;
+    }
+
+    private InputException IndicesAreMissing(Account wanted)
+    {
+        var example = Request.Kind == AccountKind.Shipper
+            ? "--shipper-indices \"logs-*\""
+            : "--reader-indices \"shop-*\"";
+        return new([new($"{Request.Kind}Indices", "", $"expected what {wanted.Name} may {Verb}, e.g. {example}")]);
+    }
+
+    private async Task<StageOutcome> ChangeAsync(
+        CommandRun run, ClusterAccounts accounts, string name, Account? present)
+    {
+        var cancellation = run.Cancellation;
+        if (present is null && Request.Action == LoginAction.Remove && run.Work.Resumed is not null)
+            return Outcome(changed: false, $"the interrupted run has removed {name} already");
+        if (present is null)
+            throw new StageException($"{name} has no login.", $"{Advice.To(Name)} lists those that exist");
+        if (present.IsDisabled && Request.Action != LoginAction.Remove)
+            throw new StageException(
+                $"{name} is disabled.", $"put it back into cluster/users.yml, then {Advice.Deploy}");
+
+        switch (Request.Action)
+        {
+            case LoginAction.Rotate:
+                return await RotateAsync(run, accounts, name);
+            case LoginAction.Retire:
+                var hadFormer = await accounts.RetireAsync(name, cancellation);
+                return Outcome(hadFormer, $"only the present login of {name} works");
+            default:
+                await accounts.RemoveAsync(name, cancellation);
+                return Outcome(changed: true, $"{name} can no longer log in; no index was deleted");
+        }
+    }
+
+    /// <summary>
+    /// The goal is the user that is replaced. With two users, nothing else says which of them is the new one.
+    /// </summary>
+    private async Task<StageOutcome> RotateAsync(CommandRun run, ClusterAccounts accounts, string name)
+    {
+        Remedy retire = $"restart what uses {name}, then {Request.AdviceTo(LoginAction.Retire)}";
+        if (run.Work.Resumed?.Goal is { } former)
+        {
+            await accounts.FinishRotationAsync(name, former, run.Cancellation);
+        }
+        else
+        {
+            var only = await accounts.OnlyUserAsync(name, run.Cancellation);
+            if (only is not null) await run.Work.AimAsync(only);
+
+            if (!await accounts.RotateAsync(name, run.Cancellation))
+                throw new StageException(
+                    $"The last rotation of {name} is not finished: clients may use either login.", retire);
+        }
+
+        return Outcome(changed: true, $"{name} has a new login; the former one still works").Advising(retire);
+    }
+
+    private async Task<StageOutcome> HandOutAsync(
+        CommandRun run, ProvisionedCluster cluster, StageOutcome outcome, string name, string? caPem)
+    {
+        var endpoint = await cluster.Site.EndpointAsync(run.Cancellation);
+        var address = endpoint ?? await FirstNodeAsync(cluster, run.Cancellation);
+        address = await EmbeddedNetwork.PublishAsync(run.Settings, address, run.Cancellation);
+
+        var parameters = await cluster.Secrets.Store.NamesAsync(cluster.Secrets.Names.Login(name), run.Cancellation);
+        var handout = new Handout(run.Settings, cluster.Infra, name, address, caPem)
+        {
+            HasKey = parameters.Contains(cluster.Secrets.Names.ApiKey(name)),
+            IsApplication = Request.Kind == AccountKind.Application,
+        };
+        await handout.WriteAsync(run.Cancellation);
+        foreach (var line in handout.Lines()) run.Output.Say(line);
+
+        outcome = outcome.With([.. handout.Facts.Select(fact => KeyValuePair.Create(fact.Name, fact.Value))]);
+        if (endpoint is not null || run.Settings.Cloud == CloudKind.Local) return outcome;
+        return outcome.With(
+            StageOutcome.Warning,
+            "this is one node's address, and the security group does not open it: "
+                + "set loadBalancer=true in InfraOptions");
+    }
+
+    private static async Task<Uri> FirstNodeAsync(ProvisionedCluster cluster, CancellationToken cancellation)
+    {
+        var nodes = await cluster.NodesAsync(cancellation);
+        if (nodes.Count == 0) throw new StageException("No slot has an instance.", Advice.Deploy);
+        return nodes[0];
+    }
+
+    private StageOutcome Outcome(bool changed, string summary) =>
+        changed ? StageOutcome.Changed(Name, summary) : StageOutcome.Unchanged(Name, summary);
+}

@@ -1,0 +1,15 @@
+using Quorum.Cluster.Security;
+using Quorum.Elasticsearch;
+using Quorum.Secrets;
+
+namespace Quorum.Logins;
+
+/// <summary>Gives a cluster Quorum's own users.</summary>
+internal static class LoginExtensions
+{
+    extension(ClusterSecrets secrets)
+    {
+        public ClusterUsers Users(Func<ClusterLogin, ElasticsearchClient> connect) =>
+            new(secrets.Store, secrets.Names, secrets.Logins, connect) { HasKibana = secrets.Infra.Kibana is not null };
+    }
+}

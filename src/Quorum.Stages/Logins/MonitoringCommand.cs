@@ -1,0 +1,15 @@
+using Quorum.Applications;
+using Quorum.Running;
+
+namespace Quorum.Logins;
+
+/// <summary>Gives a metrics collector a login that sees statistics and no document. Without a name, it lists the logins.</summary>
+internal sealed record MonitoringCommand(string? MonitoringName, string? LoginAction, string? LoginKey) : LoginCommand
+{
+    public override string Example => "--monitoring-name prometheus";
+
+    public override Effect Effect => MonitoringName is null ? Effect.Reads : Effect.ChangesCluster;
+
+    protected override AccountRequest Read() => AccountRequest.Read(
+        AccountKind.Monitoring, MonitoringName, LoginAction, indices: null, rights: null, LoginKey);
+}

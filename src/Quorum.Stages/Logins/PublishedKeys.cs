@@ -1,0 +1,74 @@
+using System.Text;
+using Quorum.Clients.Elasticsearch;
+using Quorum.Secrets;
+
+namespace Quorum.Logins;
+
+/// <summary>
+/// What SSM knows of a login's API keys: the present one in both forms, and for each of its two users the id of the key
+/// that may work. A restore changes the cluster and not SSM, so SSM decides which keys have ended.
+/// </summary>
+internal sealed class PublishedKeys(SecretStore store, SecretNames names)
+{
+    /// <param name="parameter">The name of a parameter below <see cref="SecretNames.Logins"/>.</param>
+    public static bool IsAboutAKey(string parameter) =>
+        parameter.Split('/') is [.., "api-key-ids", _] or [.., "api-key-pair"];
+
+    /// <summary>The logins that have anything of a key in SSM.</summary>
+    public async Task<IReadOnlyList<string>> AccountsAsync(CancellationToken cancellation)
+    {
+        var parameters = await store.NamesAsync(names.Logins, cancellation);
+        return [.. parameters.Where(IsAboutAKey).Select(AccountOf).Distinct()];
+
+        string AccountOf(string parameter) => parameter[(names.Logins.Length + 1)..].Split('/')[0];
+    }
+
+    /// <returns>The id of each user's key, by user name.</returns>
+    public async Task<Dictionary<string, string>> IdsAsync(string account, CancellationToken cancellation)
+    {
+        var ids = new Dictionary<string, string>();
+        foreach (var user in ClusterAccounts.Twins(account))
+        {
+            var id = await store.ReadAsync(names.ApiKeyId(account, user), cancellation);
+            if (id is not null) ids[user] = id;
+        }
+        return ids;
+    }
+
+    /// <summary>
+    /// Writes the id first, because a key that a client can read must never look like one that has ended.
+    /// </summary>
+    public async Task PublishAsync(string account, string user, NewApiKey key, CancellationToken cancellation)
+    {
+        var pair = $"{key.Id}:{key.ApiKey}";
+        await store.WriteAsync(names.ApiKeyId(account, user), key.Id, overwrite: true, cancellation);
+        await store.WriteSecretAsync(names.ApiKeyPair(account), pair, overwrite: true, cancellation);
+        await store.WriteSecretAsync(names.ApiKey(account), Encoded(pair), overwrite: true, cancellation);
+    }
+
+    /// <summary>Finishes a publication that was interrupted between the two forms.</summary>
+    /// <returns>False when SSM does not have this key's secret.</returns>
+    public async Task<bool> CompleteAsync(string account, string id, CancellationToken cancellation)
+    {
+        var pair = await store.ReadAsync(names.ApiKeyPair(account), cancellation);
+        if (pair is null || pair.Split(':')[0] != id) return false;
+
+        var encoded = await store.ReadAsync(names.ApiKey(account), cancellation);
+        if (encoded != Encoded(pair))
+            await store.WriteSecretAsync(names.ApiKey(account), Encoded(pair), overwrite: true, cancellation);
+        return true;
+    }
+
+    public async Task WithdrawAsync(string account, CancellationToken cancellation)
+    {
+        if (await store.ReadAsync(names.ApiKeyPair(account), cancellation) is null) return;
+
+        await store.DeleteAsync(names.ApiKey(account), cancellation);
+        await store.DeleteAsync(names.ApiKeyPair(account), cancellation);
+    }
+
+    public Task ForgetAsync(string account, string user, CancellationToken cancellation) =>
+        store.DeleteAsync(names.ApiKeyId(account, user), cancellation);
+
+    private static string Encoded(string pair) => Convert.ToBase64String(Encoding.UTF8.GetBytes(pair));
+}

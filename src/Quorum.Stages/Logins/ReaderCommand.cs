@@ -1,0 +1,16 @@
+using Quorum.Applications;
+using Quorum.Running;
+
+namespace Quorum.Logins;
+
+/// <summary>Gives a person a login that may read some indices. Without a name, it lists the logins.</summary>
+internal sealed record ReaderCommand(
+    string? ReaderName, string? ReaderIndices, string? LoginAction) : LoginCommand
+{
+    public override string Example => "--reader-name ann --reader-indices shop-books";
+
+    public override Effect Effect => ReaderName is null ? Effect.Reads : Effect.ChangesCluster;
+
+    protected override AccountRequest Read() => AccountRequest.Read(
+        AccountKind.Reader, ReaderName, LoginAction, ReaderIndices);
+}

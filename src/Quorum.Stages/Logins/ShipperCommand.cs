@@ -1,0 +1,18 @@
+using Quorum.Applications;
+using Quorum.Running;
+
+namespace Quorum.Logins;
+
+/// <summary>
+/// Gives a log shipper a login that can only append to some indices. Without a name, it lists the logins.
+/// </summary>
+internal sealed record ShipperCommand(
+    string? ShipperName, string? ShipperIndices, string? LoginAction, string? LoginKey) : LoginCommand
+{
+    public override string Example => "--shipper-name filebeat --shipper-indices logs-shop";
+
+    public override Effect Effect => ShipperName is null ? Effect.Reads : Effect.ChangesCluster;
+
+    protected override AccountRequest Read() => AccountRequest.Read(
+        AccountKind.Shipper, ShipperName, LoginAction, ShipperIndices, rights: null, LoginKey);
+}

@@ -1,0 +1,137 @@
+using System.Text.Json.Nodes;
+using Quorum.Clients.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Snapshots;
+
+namespace Quorum.Moving;
+
+/// <summary>
+/// Says how the last round gives each alias the meaning that it has on the old cluster. An alias may also be on indices that
+/// have moved earlier, or that move later. It makes no call itself.
+/// </summary>
+internal sealed class AliasPlan
+{
+    private const string Writes = "is_write_index", Hidden = "is_hidden";
+
+    private readonly MovePlan _plan;
+    private readonly OldState _old;
+    private readonly HashSet<string> _moving, _copies;
+
+    public AliasPlan(MovePlan plan, OldState old)
+    {
+        _plan = plan;
+        _old = old;
+        _moving = [.. plan.Originals.Select(index => index.Name)];
+        _copies = [.. plan.Copies];
+
+        var holders = old.Indices.Values.SelectMany(index => index.Aliases, (index, alias) => (Alias: alias.Key, Index: index));
+        foreach (var alias in holders.GroupBy(each => each.Alias, each => each.Index)) Add(alias.Key, [.. alias]);
+    }
+
+    /// <summary>The actions for <c>POST /_aliases</c>.</summary>
+    public List<JsonObject> Actions { get; } = [];
+
+    public List<Obstacle> Obstacles { get; } = [];
+
+    /// <summary>A sentence for each alias that will mean less here.</summary>
+    public List<string> Shortfalls { get; } = [];
+
+    /// <param name="there">The alias's indices on the old cluster.</param>
+    private void Add(string alias, List<IndexDescription> there)
+    {
+        var names = there.Select(index => index.Name).ToHashSet();
+        var here = _plan.Site.Aliases.GetValueOrDefault(alias, []).ToHashSet();
+        if (_plan.Request.LeavesOut(alias))
+        {
+            Shortfalls.Add($"the alias {alias} is left out");
+            return;
+        }
+
+        // A last round that was interrupted has given its aliases, and the old cluster may have gone on.
+        Actions.AddRange(here.Where(_moving.Contains).Except(names).Select(index => Action("remove", index, alias, [])));
+        if (names.Any(_moving.Contains)) Join(alias, there, here);
+        else if (WritesElsewhere(alias, there, here))
+            Shortfalls.Add($"the alias {alias} has another write index here; it came with an earlier move, and stays as it is");
+    }
+
+    private void Join(string alias, List<IndexDescription> there, HashSet<string> here)
+    {
+        var names = there.Select(index => index.Name).ToHashSet();
+        var earlier = here.Where(index => !_copies.Contains(index) && names.Contains(index) && HasMoved(index)).ToHashSet();
+        var others = here.Where(index => !_copies.Contains(index) && !earlier.Contains(index)).ToList();
+        var writer = WriterOf(alias, there);
+        var takesWrites = writer is not null && _moving.Contains(writer);
+        var rivals = others.FindAll(other => earlier.Count == 0 || HasMoved(other) || Contradicts(other, alias, there[0], takesWrites));
+        if (WhyTaken(alias, rivals) is { } taken)
+        {
+            Obstacles.Add(taken);
+            return;
+        }
+
+        // An alias that has gone on here, as by a rollover, keeps its write index.
+        var follows = others.Count == 0 || takesWrites;
+        var absent = names.Where(index => !_moving.Contains(index) && !earlier.Contains(index)).ToList();
+        foreach (var index in there.Where(index => _moving.Contains(index.Name) || (follows && earlier.Contains(index.Name))))
+        {
+            // The only index of an alias takes its writes, unless it says otherwise.
+            var options = index.Aliases[alias]!.DeepClone().AsObject();
+            if (absent.Count > 0 && index.Name != writer) options[Writes] = false;
+            Actions.Add(Action("add", index.Name, alias, options));
+        }
+
+        if (absent.Count == 0) return;
+
+        var refusal = writer is not null && absent.Contains(writer) && follows ? " and refuses writes" : "";
+        Shortfalls.Add($"the alias {alias} finds less here{refusal} until you also move {RestoreSelection.Listed(absent)}");
+    }
+
+    /// <summary>Either cluster may have changed such an alias on purpose, so it is only named.</summary>
+    private bool WritesElsewhere(string alias, List<IndexDescription> there, HashSet<string> here)
+    {
+        if (!here.IsSubsetOf(there.Select(index => index.Name)) || !here.All(HasMoved)) return false;
+
+        // While its write index stays behind, the alias should refuse writes here.
+        var expected = WriterOf(alias, there) is { } writer && here.Contains(writer) ? writer : null;
+        return expected != WriterOf(alias, [.. here.Select(index => _plan.Here[index])]);
+    }
+
+    private Obstacle? WhyTaken(string alias, List<string> rivals)
+    {
+        // A copy of that name has lost its original, and goes first.
+        var isIndex = _plan.Site.Names.Contains(alias) && !_plan.Site.Aliases.ContainsKey(alias) && !_copies.Contains(alias);
+        if (isIndex)
+        {
+            const string what = "it is an alias on the old cluster, but not here; an early write does that";
+            var isStream = _plan.Site.Indices.Keys.Any(index => RestoreSelection.StreamOf(index) == alias);
+            return new(alias, what, Obstacle.Delete(alias, isStream ? "/_data_stream" : ""));
+        }
+
+        if (rivals.Count == 0) return null;
+
+        var body = new JsonObject { ["actions"] = new JsonArray([.. rivals.Select(index => Action("remove", index, alias, []))]) };
+        var remove = Obstacle.Curl("POST", "/_aliases").With("--curl-body", body.ToJsonString());
+        Remedy remedy = $"if no application needs it there, take it off: {remove}";
+        return new(alias, $"this alias of the old cluster is in use here, on {RestoreSelection.Listed(rivals)}", remedy);
+    }
+
+    private bool HasMoved(string index) => _plan.Site.Indices.TryGetValue(index, out var here) && _old.OriginalOf(here) is not null;
+
+    /// <summary>Elasticsearch refuses a second write index, and an alias that is hidden on only some of its indices.</summary>
+    private bool Contradicts(string other, string alias, IndexDescription arriving, bool takesWrites)
+    {
+        var index = _plan.Here.GetValueOrDefault(other);
+        return (takesWrites && Has(index, alias, Writes)) || Has(index, alias, Hidden) != Has(arriving, alias, Hidden);
+    }
+
+    private static string? WriterOf(string alias, List<IndexDescription> indices) =>
+        indices is [var only] && only.Aliases[alias]?[Writes] is null ? only.Name : indices.Find(index => Has(index, alias, Writes))?.Name;
+
+    private static bool Has(IndexDescription? index, string alias, string option) => $"{index?.Aliases[alias]?[option]}" == "true";
+
+    private static JsonObject Action(string kind, string index, string alias, JsonObject options)
+    {
+        options["index"] = index;
+        options["alias"] = alias;
+        return new() { [kind] = options };
+    }
+}

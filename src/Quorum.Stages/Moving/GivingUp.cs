@@ -1,0 +1,81 @@
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Running;
+using Quorum.Running.Unfinished;
+using Quorum.Snapshots;
+
+namespace Quorum.Moving;
+
+/// <summary>Ends a move without a last round. It needs neither the old cluster nor its snapshots.</summary>
+internal sealed class GivingUp(CommandRun run, ElasticsearchClient client, MoveRequest request)
+{
+    private const string Name = "MoveIn";
+
+    private bool Deletes => request.GiveUp == OpenMove.Delete;
+
+    public async Task<StageOutcome> PreviewAsync() =>
+        StageOutcome.Planned(Name, OpenMove.Among(await CopiesAsync()) is { } move ? Outlook(move) : "would find no move to give up");
+
+    public async Task<StageOutcome> RunAsync(string? confirm)
+    {
+        var copies = await CopiesAsync();
+        var outcome = StageOutcome.Unchanged(Name, "no move is under way");
+        if (OpenMove.Among(copies) is { } move)
+        {
+            if (!run.Settings.Consent.Confirms(confirm))
+                throw new StageException(
+                    $"Nothing was changed. This {Outlook(move)}.",
+                    $"if you want that: {run.Settings.Consent.Confirming}");
+
+            outcome = Deletes ? await DeleteAsync(move) : await KeepAsync(move, copies);
+        }
+
+        // A round that was killed has left the old cluster's repository registered.
+        foreach (var from in run.Work.Met(Meeting.Drops).Select(round => round.ValueOf("--move-from")).OfType<string>())
+            await client.DeleteRepositoryAsync(RestoreSource.NameOf(from), run.Cancellation);
+        return outcome;
+    }
+
+    private string Outlook(OpenMove move) => Deletes ? $"would delete {move}" : $"would end all rounds, and allow writes to {move}";
+
+    private async Task<List<IndexSettings>> CopiesAsync()
+    {
+        var source = request.From == "" ? null : RestoreSource.KeyOf(request.From);
+        var indices = await client.IndexSettingsAsync(run.Cancellation);
+        var copies = indices.Where(index => request.Means(index.Name) && MoveMark.Of(index, source) is not null).ToList();
+        if (Deletes) await RequireUnusedAsync(copies);
+        return copies;
+    }
+
+    private async Task RequireUnusedAsync(List<IndexSettings> copies)
+    {
+        var primaries = await client.PrimaryFactsAsync(copies, run.Cancellation);
+        var used = copies.Where(MayHaveWrites).Select(copy => copy.Name).ToList();
+        if (used.Count == 0) return;
+
+        throw new MoveRefusedException(
+            $"Nothing was deleted, because {RestoreSelection.Listed(used)} may hold writes that only this cluster has.",
+            $"keep it: {OpenMove.Keeping(used)}, then {Advice.Again}");
+
+        bool MayHaveWrites(IndexSettings copy)
+        {
+            var mark = MoveMark.Of(copy)!;
+            var writes = MoveMark.WritesOf(primaries[copy.Name]);
+            return !copy.IsOn(MoveMark.Block) || mark.ShowsLaterWrites(writes) || mark.MayHideWrites(copy, writes);
+        }
+    }
+
+    private async Task<StageOutcome> DeleteAsync(OpenMove move)
+    {
+        foreach (var some in ElasticsearchClient.InBatches(move.Indices)) await client.DeleteIndexAsync(some, run.Cancellation);
+        return StageOutcome.Changed(Name, $"gave the move up, and deleted {RestoreSelection.Listed(move.Indices)}");
+    }
+
+    private async Task<StageOutcome> KeepAsync(OpenMove move, List<IndexSettings> copies)
+    {
+        foreach (var closed in copies.Where(copy => copy.IsClosed)) await client.OpenIndexAsync(closed.Name, run.Cancellation);
+        await client.ChangeSettingsOfAsync(move.Indices, MoveMark.Release, run.Cancellation);
+        return StageOutcome.Changed(Name, $"gave the move up; ready for writes: {move}")
+            .With(StageOutcome.Warning, "later writes of the old cluster, its aliases and its lifecycle policies have not come");
+    }
+}

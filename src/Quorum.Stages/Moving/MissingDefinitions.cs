@@ -1,0 +1,142 @@
+using System.Net;
+using System.Text.Json.Nodes;
+using Quorum.Declarations;
+using Quorum.Declarations.Known;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Snapshots;
+using Quorum.Snapshots.Restore;
+
+namespace Quorum.Moving;
+
+/// <summary>Finds what the indices and their clients use, and no round brings. All of it belongs in <c>cluster/</c>.</summary>
+internal sealed class MissingDefinitions(ElasticsearchClient client, ArtifactStore artifacts, CancellationToken cancellation)
+{
+    private const string Folder = $"move-in/{ClusterFolder.Name}";
+
+    private readonly HashSet<Id> _written = [];
+
+    public List<string> Warnings { get; } = [];
+
+    /// <summary>An index without its synonym set starts, and quietly finds less.</summary>
+    public List<Obstacle> Obstacles { get; } = [];
+
+    /// <summary>Writes a file for each script and synonym set of the old cluster that this one lacks, or has otherwise.</summary>
+    public async Task CompareAsync(OldCluster old)
+    {
+        Definition[] missing = [.. await ScriptsAsync(old), .. await SynonymSetsAsync(old)];
+        foreach (var definition in missing.Where(CanBeWritten))
+        {
+            var id = definition.Id;
+            artifacts.WriteText($"{Folder}/{id.Kind.Folder}/{id.Name}.json", $"{definition.Body.ToJsonString(JsonFormats.Readable)}\n");
+            _written.Add(id);
+        }
+
+        await CompareSettingsAsync(old);
+        foreach (var ids in missing.Select(definition => definition.Id).GroupBy(id => (id.Kind, Cure: CureOf(id))))
+        {
+            var names = Words.List(ids.Select(id => id.Name));
+            Warnings.Add($"{ids.Key.Kind.Noun}s that are missing or different here: {names}; {ids.Key.Cure}");
+        }
+    }
+
+    /// <summary>Looks for what the settings of the indices name.</summary>
+    public async Task CheckAsync(IEnumerable<IndexSettings> indices)
+    {
+        var uses =
+            from index in indices
+            from setting in index.All
+            let id = Definition.UsedBySetting(setting.Key, setting.Value)
+            where id is not null
+            group index.Name by id;
+
+        foreach (var users in uses)
+        {
+            var id = users.Key;
+            if (await client.DefinitionsAsync(id.Path, cancellation) is { Count: > 0 }) continue;
+
+            var what = $"this cluster lacks the {id}";
+            if (id.Kind == Kind.Synonyms)
+                Obstacles.AddRange(users.Select(index => new Obstacle(index, what, $"{CureOf(id)}, then {Advice.Deploy}")));
+            else
+                Warnings.Add($"{what} of {RestoreSelection.Listed(users)}; {CureOf(id)}");
+        }
+    }
+
+    /// <summary>Only the names are shown, because a value may hold an address with a password.</summary>
+    private async Task CompareSettingsAsync(OldCluster old)
+    {
+        var theirs = await old.AskAsync(GivenSettingsAsync);
+        var ours = theirs.Count == 0 ? [] : await GivenSettingsAsync(client);
+        var behind = theirs.Except(ours).Select(setting => setting.Key).Where(name => !RestoreRecord.IsPlacement(name)).ToList();
+        if (behind is []) return;
+
+        var names = Words.List(behind.Order(StringComparer.Ordinal));
+        Warnings.Add($"cluster settings that are missing or different here: {names}; declare those you need in cluster/settings.yml");
+    }
+
+    /// <summary>A transient setting wins over a persistent one.</summary>
+    private async Task<Dictionary<string, string>> GivenSettingsAsync(ElasticsearchClient cluster)
+    {
+        try
+        {
+            var given = await cluster.GivenSettingsAsync(cancellation);
+            var all = ((string[])["transient", "persistent"]).SelectMany(kind => given[kind] as JsonObject ?? []);
+            return all.DistinctBy(setting => setting.Key).ToDictionary(setting => setting.Key, setting => $"{setting.Value}");
+        }
+        catch (ElasticsearchException e) when (e.Status is HttpStatusCode.Forbidden or HttpStatusCode.Unauthorized)
+        {
+            Warnings.Add("cluster settings were not compared; the old cluster's login needs the privilege monitor");
+            return [];
+        }
+    }
+
+    private async Task<IEnumerable<Definition>> ScriptsAsync(OldCluster old)
+    {
+        var theirs = await old.AskAsync(there => there.StoredScriptsAsync(cancellation));
+        var ours = theirs.Count == 0 ? [] : await client.StoredScriptsAsync(cancellation);
+        return Kind.Script.Read(theirs).Where(script => SourceOf(script.Body) != SourceOf(ours[script.Id.Name]));
+
+        static string? SourceOf(JsonNode? body) => body?["script"]?["source"]?.ToString();
+    }
+
+    private async Task<List<Definition>> SynonymSetsAsync(OldCluster old)
+    {
+        var missing = new List<Definition>();
+        foreach (var name in await old.AskAsync(SynonymSetNamesAsync))
+        {
+            if (await old.AskAsync(there => there.SynonymSetAsync(name, cancellation)) is not { Count: > 0 } theirs) continue;
+
+            var ours = await client.SynonymSetAsync(name, cancellation);
+            var isSame = ours is { Count: > 0 } && !SynonymRules.Differences(ours, theirs).Any();
+            if (!isSame) missing.Add(new(new(Kind.Synonyms, name), theirs));
+        }
+
+        return missing;
+    }
+
+    private async Task<IReadOnlyList<string>> SynonymSetNamesAsync(ElasticsearchClient there)
+    {
+        try
+        {
+            return await there.SynonymSetNamesAsync(cancellation) ?? [];
+        }
+        catch (ElasticsearchException e) when (e.Status is HttpStatusCode.Forbidden or HttpStatusCode.Unauthorized)
+        {
+            Warnings.Add("synonym sets were not compared; from 8.10 on, the old cluster's login needs cluster:admin/synonyms*/get");
+            return [];
+        }
+    }
+
+    private string CureOf(Id id) => _written.Contains(id)
+        ? $"copy artifacts/{Folder}/{id.Kind.Folder} into {ClusterFolder.Name}/"
+        : $"declare it in {ClusterFolder.Name}/{id.Kind.Folder}";
+
+    private static bool CanBeWritten(Definition definition)
+    {
+        const int longestName = 200;
+        var name = definition.Id.Name;
+        var isFileName = name.Length <= longestName && Uri.EscapeDataString(name) == name;
+        return isFileName && !JsonTree.Leaves(definition.Body).Any(leaf => JsonTree.LooksSecret(leaf.Path, leaf.Value));
+    }
+}

@@ -1,0 +1,47 @@
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+
+namespace Quorum.Moving;
+
+/// <summary>All that speaks against a plan. A round and its dry run get the same.</summary>
+/// <param name="Obstacles">These stop any round.</param>
+internal sealed record MoveFindings(List<Obstacle> Obstacles)
+{
+    /// <summary>These stop the last round and every dry run.</summary>
+    public List<Obstacle> OfTheLastRound { get; private init; } = [];
+
+    /// <summary>What clients will miss here.</summary>
+    public List<string> Shortfalls { get; private init; } = [];
+
+    public HashSet<string> UnknownSettings { get; private init; } = [];
+
+    public static async Task<MoveFindings> ReadAsync(
+        MovePlan plan, ElasticsearchClient client, OldCluster? cluster, ArtifactStore artifacts, CancellationToken cancellation)
+    {
+        var obstacles = new RoundObstacles(plan).Find();
+        if (plan.Old is not { } old) return new(obstacles);
+
+        var originals = plan.Originals;
+        var definitions = new MissingDefinitions(client, artifacts, cancellation);
+        await definitions.CompareAsync(cluster!);
+        await definitions.CheckAsync(originals.Select(index => index.Settings));
+
+        var fit = new NodeFit(client, cancellation);
+        var unknown = await fit.UnknownSettingsAsync(originals);
+        foreach (var original in originals.Where(index => !IsDefinedHere(index.Name)))
+        {
+            if (await fit.ImageAsync(original) is { } missing) obstacles.Add(missing);
+        }
+
+        var ofFilters = (await fit.FiltersAsync(originals)).Where(obstacle => !plan.Request.LeavesOut(obstacle.Index));
+        return new([.. obstacles, .. definitions.Obstacles])
+        {
+            OfTheLastRound = [.. new LastRoundObstacles(plan, old).Find(), .. ofFilters],
+            Shortfalls = [.. PlanText.Shortfalls(plan, old, unknown), .. definitions.Warnings],
+            UnknownSettings = unknown,
+        };
+
+        bool IsDefinedHere(string index) =>
+            plan.GapOf(index) is { HasOtherMappings: false } gap && gap.Settings.All(setting => unknown.Contains(setting.Key));
+    }
+}

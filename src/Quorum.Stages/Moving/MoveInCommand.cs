@@ -1,0 +1,84 @@
+using Quorum.Cluster;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Running;
+using Quorum.Secrets;
+using Quorum.Snapshots;
+
+namespace Quorum.Moving;
+
+/// <summary>Runs one round of a move from another cluster's snapshots, or gives the move up.</summary>
+internal sealed record MoveInCommand(
+    string? MoveFrom,
+    string? MoveIndices,
+    string? MoveExcept,
+    string? MoveSnapshot,
+    string? MoveOldCluster,
+    bool MoveLast,
+    string? MoveGiveUp,
+    string? Confirm)
+    : Command
+{
+    public override Effect Effect => Effect.ChangesCluster;
+
+    public override string Example => "--move-from my-backups/prod/ --move-indices books";
+
+    private MoveRequest Request => MoveRequest.Read(MoveFrom, MoveIndices, MoveExcept, MoveSnapshot, MoveOldCluster, MoveLast, MoveGiveUp);
+
+    public override void Check() => _ = Request;
+
+    /// <summary>An interrupted round stays named while only the old cluster's login keeps it from being finished.</summary>
+    public override Task<bool> LeavesWorkAsync(CommandRun run, Exception failure) =>
+        Task.FromResult(failure is not MoveRefusedException);
+
+    public override async Task<StageOutcome> RunAsync(CommandRun run)
+    {
+        var client = await ClientAsync(run);
+        if (MoveGiveUp is not null) return await new GivingUp(run, client, Request).RunAsync(Confirm);
+
+        return await WithRoundAsync(run, client, await SourceOfAsync(run), round => round.RunAsync());
+    }
+
+    public override async Task<StageOutcome> PreviewAsync(CommandRun run)
+    {
+        var client = await ClientAsync(run);
+        if (MoveGiveUp is not null) return await new GivingUp(run, client, Request).PreviewAsync();
+
+        // The repository is registered while it is read. That needs the lock, also in a dry run.
+        var source = await SourceOfAsync(run);
+        await using var hold = await run.Context.Lock.HoldAsync(run.Cancellation);
+        return await WithRoundAsync(run, client, source, round => round.PreviewAsync());
+    }
+
+    private Task<RestoreSource> SourceOfAsync(CommandRun run) => new SourceFinder(run, "--move-from").FindAsync(Request.From);
+
+    private static async Task<ElasticsearchClient> ClientAsync(CommandRun run)
+    {
+        var cluster = await run.ClusterAsync();
+        if (await cluster.HasFormedAsync(run.Cancellation)) return await cluster.ClientAsync(ClusterUse.Admin, run.Cancellation);
+
+        throw new StageException($"{cluster.Infra.ClusterName} is not deployed: a move needs a cluster.", Advice.Deploy);
+    }
+
+    private async Task<StageOutcome> WithRoundAsync(
+        CommandRun run, ElasticsearchClient client, RestoreSource source, Func<MoveRound, Task<StageOutcome>> work)
+    {
+        var request = Request;
+        var variable = Invocation.Current?.Variable ?? Environment.GetEnvironmentVariable;
+        using var old = request.OldCluster is null ? null : new OldCluster(request.OldCluster, variable, run.Context.Clock);
+        try
+        {
+            await source.OpenAsync(client, run.Cancellation);
+            return await work(new(run, client, source, request, old));
+        }
+        catch (ElasticsearchException e)
+        {
+            var cause = e.Cause is null ? "" : $": {e.Cause}";
+            throw new StageException($"The round stopped: {e.Message}{cause}", $"remove the cause, then {Advice.Again}", e);
+        }
+        finally
+        {
+            await source.CloseAsync(client);
+        }
+    }
+}

@@ -1,0 +1,60 @@
+using System.Net;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Snapshots;
+
+namespace Quorum.Moving;
+
+/// <summary>Reads what the plan of a round is made from.</summary>
+internal sealed class MoveReader(ElasticsearchClient client, RestoreSource source, MoveRequest request, CancellationToken cancellation)
+{
+    private string Repository => source.Repository.Name;
+
+    public async Task<MovePlan> ReadAsync(OldCluster? old)
+    {
+        // These go at once, because the writers are waiting in the last round.
+        var readingOld = old?.ReadAsync(request, cancellation);
+        var readingHere = old is null ? null : client.DescribeIndicesAsync(names: null, cancellation);
+        var listing = ListAsync();
+        var readingSite = RestoreSite.ReadAsync(client, cancellation);
+        await Task.WhenAll(readingOld ?? Task.CompletedTask, readingHere ?? Task.CompletedTask, listing, readingSite);
+
+        var chosen = MoveSnapshot.Choose(await listing, request);
+        var site = await readingSite;
+        MoveSnapshot.RequireReadable(chosen, await VersionIdAsync(chosen.Snapshot), site.Oldest);
+
+        var withSizes = await client.SnapshotContentsAsync(Repository, chosen.Snapshot, cancellation);
+        var primaries = await client.PrimaryFactsAsync(site.Indices.Values.Where(index => request.Means(index.Name)), cancellation);
+        return new(request, source.Key, withSizes.Single(), site, primaries)
+        {
+            Old = readingOld is null ? null : await readingOld,
+            Here = readingHere is null ? [] : await readingHere,
+            Saved = (await listing).SelectMany(WholeIndices).ToHashSet(),
+        };
+    }
+
+    private static IEnumerable<string> WholeIndices(SnapshotContent snapshot) =>
+        snapshot.State is "SUCCESS" or "PARTIAL" ? snapshot.Indices.Except(snapshot.Failures.Select(failure => failure.Index)) : [];
+
+    private async Task<IReadOnlyList<SnapshotContent>> ListAsync()
+    {
+        try
+        {
+            return await client.SnapshotContentsAsync(Repository, null, cancellation);
+        }
+        catch (ElasticsearchException e) when (e.Status is HttpStatusCode.InternalServerError or HttpStatusCode.BadRequest)
+        {
+            throw new StageException(
+                $"The nodes cannot read the snapshots in {request.From}: {e.Cause ?? e.Reason}",
+                $"check the region, the bucket's policy and its key: {Advice.Docs("move-in")}\n"
+                    + $"if OpenSearch took them: {MoveSnapshot.OpenSearchPage}");
+        }
+    }
+
+    private async Task<long> VersionIdAsync(string snapshot)
+    {
+        var path = $"/_snapshot/{Repository}/{Uri.EscapeDataString(snapshot)}?filter_path=snapshots.version_id";
+        var answer = await client.DefinitionsAsync(path, cancellation);
+        return (long?)answer?["snapshots"]?[0]?["version_id"] ?? 0;
+    }
+}

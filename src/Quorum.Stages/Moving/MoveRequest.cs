@@ -1,0 +1,86 @@
+using System.IO.Enumeration;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Snapshots;
+using Quorum.Snapshots.Restore;
+
+namespace Quorum.Moving;
+
+/// <summary>What a person asks of <c>MoveIn</c>.</summary>
+/// <param name="From">Empty when the moves from all sources are given up.</param>
+/// <param name="Snapshot">Null means the newest that holds any of the indices.</param>
+/// <param name="OldCluster">Null when the old cluster is not to be asked.</param>
+internal sealed record MoveRequest(
+    string From, string[] Indices, string[] Except, string? Snapshot, Uri? OldCluster, bool IsLast)
+{
+    /// <summary>What becomes of the copies of a move that is given up. Null for a round.</summary>
+    public string? GiveUp { get; private init; }
+
+    /// <exception cref="InputException">It lists every wrong value.</exception>
+    public static MoveRequest Read(
+        string? from, string? indices, string? except, string? snapshot, string? oldCluster, bool isLast, string? giveUp = null)
+    {
+        var problems = new List<InputProblem>();
+        var needsSource = from is not null || giveUp is null;
+        if (needsSource && SourcePlace.Parse(from ?? "") is null)
+            problems.Add(new("MoveFrom", from ?? "", $"expected {SourcePlace.Expected}"));
+        if (giveUp is not (null or OpenMove.Delete or OpenMove.Keep))
+            problems.Add(new("MoveGiveUp", giveUp, $"expected {OpenMove.Delete} or {OpenMove.Keep}, for the indices that have come"));
+        if (giveUp is not null && isLast) problems.Add(new("MoveLast", "true", "a move that is given up has no last round"));
+
+        var included = Patterns("MoveIndices", indices ?? "*");
+        var excluded = Patterns("MoveExcept", except);
+        if (snapshot is not null && !RestoreRequest.IsName(snapshot))
+            problems.Add(new("MoveSnapshot", snapshot, "expected a snapshot's name, e.g. move-3"));
+
+        // The value is not shown, because it may hold a password.
+        var address = AddressOf(oldCluster);
+        if (oldCluster is not null && address is null)
+            problems.Add(new(
+                "MoveOldCluster",
+                InputProblem.Secret,
+                $"expected only scheme, host and port, e.g. https://old.example.com:9200; {OldLogin.Hint}"));
+
+        // A snapshot that is still being taken does not show here, so the newest one may lack the last writes.
+        if (isLast && giveUp is null && snapshot is null && oldCluster is null)
+            problems.Add(new(
+                "MoveLast", "true", "add --move-old-cluster, or --move-snapshot with one taken after the writers stopped"));
+
+        if (problems.Count > 0) throw new InputException(problems);
+        return new(from ?? "", included, excluded, snapshot, address, isLast) { GiveUp = giveUp };
+
+        string[] Patterns(string parameter, string? joined)
+        {
+            var patterns = joined?.Split('+') ?? [];
+            foreach (var wrong in patterns.Where(pattern => !RestoreRequest.IsName(pattern)))
+                problems.Add(new(parameter, wrong, "expected lower-case names of indices, e.g. books+shop-*"));
+            return patterns;
+        }
+    }
+
+    public static bool Matches(string pattern, string name) =>
+        FileSystemName.MatchesSimpleExpression(pattern, name, ignoreCase: false);
+
+    /// <summary>What Elasticsearch, Kibana or Quorum keeps for itself is never meant.</summary>
+    public bool Means(string name) =>
+        RestoreSelection.IsUserData(name)
+        && Indices.Any(pattern => Matches(pattern, name))
+        && !Except.Any(pattern => Matches(pattern, name));
+
+    /// <summary>Only its whole name leaves an alias out, because the patterns are written for indices.</summary>
+    public bool LeavesOut(string alias) => Except.Contains(alias, StringComparer.OrdinalIgnoreCase);
+
+    /// <summary>Returns the indices and data streams that are meant, also those that the snapshot failed to save.</summary>
+    public List<string> NamesIn(SnapshotContent snapshot)
+    {
+        var indices = snapshot.Indices.Union(snapshot.Failures.Select(failure => failure.Index));
+        var names = indices.Select(index => RestoreSelection.StreamOf(index) ?? index);
+        return [.. names.Distinct().Where(Means).Order(StringComparer.Ordinal)];
+    }
+
+    private static Uri? AddressOf(string? text)
+    {
+        if (!Uri.TryCreate(text, UriKind.Absolute, out var address)) return null;
+        return address is { Scheme: "http" or "https", UserInfo: "", PathAndQuery: "/", Fragment: "" } ? address : null;
+    }
+}

@@ -1,0 +1,74 @@
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Rollout;
+using Quorum.Snapshots;
+
+namespace Quorum.Moving;
+
+/// <summary>Chooses the snapshot of a round, and refuses one that this cluster cannot read.</summary>
+internal static class MoveSnapshot
+{
+    /// <summary>OpenSearch sets this bit in its version ids. Elasticsearch's ids are far below it.</summary>
+    private const long OpenSearchBit = 0x08000000;
+
+    public static Advice OpenSearchPage => Advice.Docs("from-opensearch");
+
+    public static SnapshotContent Choose(IEnumerable<SnapshotContent> all, MoveRequest request)
+    {
+        var ended = all.Where(each => each.State is "SUCCESS" or "PARTIAL").OrderByDescending(each => each.StartTimeInMillis).ToList();
+        var meant = ended.FindAll(each => request.Snapshot is null || each.Snapshot == request.Snapshot);
+        if (meant.Count == 0)
+        {
+            var named = request.Snapshot is null ? "" : $" named {request.Snapshot}";
+            var present = RestoreSelection.Listed(ended.Select(each => each.Snapshot));
+            throw new MoveRefusedException(
+                $"{request.From} has no finished snapshot{named}. Newest first, it has: {present}.",
+                $"check the folder, or wait until the old cluster has finished it, then {Advice.Again}");
+        }
+
+        var chosen = meant.Find(each => request.NamesIn(each).Count > 0) ?? meant[0];
+        RequireEachPattern(chosen, request);
+
+        // The old cluster knows which indices there are. Without it, only the other snapshots can show that one is partial.
+        if (request is { Snapshot: null, OldCluster: null }) RequireWhole(chosen, ended, request);
+        return chosen;
+    }
+
+    public static void RequireReadable(SnapshotContent snapshot, long versionId, ElasticsearchVersion here)
+    {
+        if ((versionId & OpenSearchBit) != 0) throw OfOpenSearch($"The cluster that took {snapshot.Snapshot}");
+
+        var version = ElasticsearchVersion.Parse(snapshot.Version);
+        var isTooOld = version.IsKnown && version.Major < here.Major - 1;
+        if (version > here || isTooOld)
+            throw new MoveRefusedException(
+                $"Elasticsearch {snapshot.Version} took {snapshot.Snapshot}, and this cluster has nodes of {here}.",
+                $"move into a cluster of {version} or later, up to {version.Major + 1}.x: {Advice.Docs("upgrading")}");
+    }
+
+    public static MoveRefusedException OfOpenSearch(string cluster) => new(
+        $"{cluster} runs OpenSearch, whose snapshots Elasticsearch cannot read.",
+        $"copy the documents by a reindex from remote: {OpenSearchPage}");
+
+    private static void RequireEachPattern(SnapshotContent snapshot, MoveRequest request)
+    {
+        var held = (request with { Indices = ["*"], Except = [] }).NamesIn(snapshot);
+        var unmatched = request.Indices.Where(pattern => !held.Exists(name => MoveRequest.Matches(pattern, name))).ToList();
+        if (unmatched.Count == 0 && held.Exists(request.Means)) return;
+
+        var what = unmatched.Count == 0 ? "that is not left out" : RestoreSelection.Listed(unmatched);
+        throw new MoveRefusedException(
+            $"Snapshot {snapshot.Snapshot} has no index {what}. Of those that can be chosen, it has: {RestoreSelection.Listed(held)}.",
+            "correct --move-indices or --move-except, or name another snapshot with --move-snapshot");
+    }
+
+    private static void RequireWhole(SnapshotContent chosen, List<SnapshotContent> all, MoveRequest request)
+    {
+        var lacking = all.SelectMany(request.NamesIn).Except(request.NamesIn(chosen)).ToList();
+        if (lacking.Count == 0) return;
+
+        throw new MoveRefusedException(
+            $"The newest snapshot, {chosen.Snapshot}, lacks {RestoreSelection.Listed(lacking)}, which older ones hold.",
+            $"take a snapshot of all indices; or, if those were deleted: {Advice.Again.With("--move-snapshot", chosen.Snapshot)}");
+    }
+}

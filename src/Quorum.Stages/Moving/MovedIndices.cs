@@ -1,0 +1,201 @@
+using System.Net;
+using System.Text.Json.Nodes;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Snapshots;
+
+namespace Quorum.Moving;
+
+/// <summary>Makes the changes of a move. It closes, overwrites or deletes only indices that have its <see cref="MoveMark"/>.</summary>
+internal sealed class MovedIndices(
+    ElasticsearchClient client, RestoreSource source, MoveRequest request, RestoreWatch watch, CancellationToken cancellation)
+{
+    /// <summary>For this long, the master tells the moment at which an index is whole. Polling would lengthen the pause.</summary>
+    private static readonly TimeSpan ShortRound = TimeSpan.FromSeconds(10);
+
+    /// <summary>The old cluster's writers may have been stopped by a block, which must not outlive the move.</summary>
+    private static readonly string[] NeverRestored = ["index.blocks.*", "index.verified_*"];
+
+    /// <summary>The archived settings that this run has removed.</summary>
+    public SortedSet<string> Archived { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>Ends what an interrupted round has begun, so that the plan can see each index.</summary>
+    public async Task SettleAsync()
+    {
+        var marked = await MarkedAsync();
+        await RemoveArchivedAsync(marked);
+        var unsettled = marked.FindAll(each => each.Index.IsClosed || each.Mark.Writes is null);
+        if (unsettled.Count == 0) return;
+
+        // What does not start is restored again, or named by the plan.
+        await ReopenAsync();
+        await AwaitPrimariesAsync([.. unsettled.Select(each => each.Index.Name)]);
+        await NoteArrivalsAsync(snapshot: null);
+    }
+
+    /// <summary>Restores the plan's indices, and waits for their primaries.</summary>
+    /// <returns>Those that did not come.</returns>
+    public async Task<List<Obstacle>> RestoreAsync(MovePlan plan, IProgress<StageProgress> progress)
+    {
+        var pending = plan.Pending;
+        if (pending.Count == 0) return [];
+
+        var copies = pending.FindAll(index => plan.MarkOf(index) is not null);
+        var remade = copies.FindAll(plan.HasOtherShards);
+        await DeleteAsync(remade);
+        foreach (var some in ElasticsearchClient.InBatches(copies.Except(remade))) await client.CloseIndexAsync(some, cancellation);
+
+        var refused = new List<Obstacle>();
+        foreach (var alike in pending.GroupBy(plan.StaysReadOnly)) refused.AddRange(await StartAsync(plan, [.. alike]));
+        progress.Report(new(plan.Snapshot.Snapshot, "restoring", Detail: RestoreSelection.Listed(pending)));
+        if (refused.Count > 0) await ReopenAsync();
+        else await client.WaitAsync("wait_for_status=green", ShortRound, cancellation, pending[0]);
+
+        var failed = await AwaitPrimariesAsync(pending);
+        await RemoveArchivedAsync(await MarkedAsync());
+        return [.. refused, .. failed];
+    }
+
+    /// <summary>Notes the writes and the size of each new arrival. By these, the next round sees a change on either side.</summary>
+    /// <param name="snapshot">The round's, or null before it is chosen.</param>
+    public async Task NoteArrivalsAsync(SnapshotContent? snapshot)
+    {
+        var marked = await MarkedAsync();
+        var primaries = await client.PrimaryFactsAsync(marked.Select(each => each.Index), cancellation);
+        foreach (var (index, mark) in marked.Where(each => each.Index.IsOn(MoveMark.Block)))
+        {
+            var detail = mark.Taken == snapshot?.StartTimeInMillis ? snapshot.IndexDetails.GetValueOrDefault(index.Name) : null;
+            var noted = mark with
+            {
+                Writes = mark.Writes ?? MoveMark.WritesOf(primaries[index.Name]),
+                Bytes = mark.Bytes ?? detail?.SizeInBytes,
+            };
+            if (noted.Writes is null || noted == mark) continue;
+
+            await client.ChangeSettingsOfAsync([index.Name], new() { [MoveMark.Setting] = $"{noted}" }, cancellation);
+        }
+    }
+
+    public async Task DeleteAsync(IEnumerable<string> copies)
+    {
+        foreach (var some in ElasticsearchClient.InBatches(copies)) await client.DeleteIndexAsync(some, cancellation);
+    }
+
+    /// <summary>Returns the number of indices whose move has not ended.</summary>
+    public async Task<int> CountAsync() => (await MarkedAsync()).Count;
+
+    /// <summary>Lets the applications write. No round touches these indices again.</summary>
+    public async Task ReleaseAsync()
+    {
+        foreach (var alike in (await MarkedAsync()).GroupBy(each => each.Mark.StaysReadOnly, each => each.Index.Name))
+        {
+            var settings = MoveMark.Release;
+            if (alike.Key) settings.Remove(MoveMark.Block);
+            await client.ChangeSettingsOfAsync(alike, settings, cancellation);
+        }
+    }
+
+    /// <summary>Notes that an original has lost its block since the first round. The release may come in a run without a plan.</summary>
+    public async Task NoteLiftedBlocksAsync(MovePlan plan)
+    {
+        foreach (var (index, mark) in await MarkedAsync())
+        {
+            if (!mark.StaysReadOnly || plan.IsBlocked(index.Name)) continue;
+
+            var lifted = mark with { StaysReadOnly = false };
+            await client.ChangeSettingsOfAsync([index.Name], new() { [MoveMark.Setting] = $"{lifted}" }, cancellation);
+        }
+    }
+
+    /// <summary>Elasticsearch refuses a whole call for one index, so the names are then tried in halves.</summary>
+    private async Task<List<Obstacle>> StartAsync(MovePlan plan, string[] names)
+    {
+        var order = new RestoreOrder(names)
+        {
+            Aliases = request.IsLast && plan.TakesSnapshotsAliases,
+            Ignored = request.IsLast && plan.Old is null ? NeverRestored : [.. NeverRestored, DefinitionGap.Policy],
+        };
+        var mark = new MoveMark(source.Key, plan.Snapshot.StartTimeInMillis, order.Aliases)
+        {
+            StaysReadOnly = plan.StaysReadOnly(names[0]),
+        };
+        var settings = new JsonObject { [MoveMark.Setting] = $"{mark}", [MoveMark.Block] = "true" };
+        try
+        {
+            await client.RestoreAsync(source.Repository.Name, plan.Snapshot.Snapshot, order with { Settings = settings }, cancellation);
+            return [];
+        }
+        catch (ElasticsearchException e) when (IsRefusal(e))
+        {
+            if (names is [var only]) return [Obstacle.InWordsOfNode(only, e.Cause ?? e.Reason)];
+
+            var half = names.Length / 2;
+            return [.. await StartAsync(plan, names[..half]), .. await StartAsync(plan, names[half..])];
+        }
+    }
+
+    private static bool IsRefusal(ElasticsearchException e) =>
+        e.Status is HttpStatusCode.BadRequest or HttpStatusCode.Forbidden or HttpStatusCode.InternalServerError;
+
+    private async Task<List<Obstacle>> AwaitPrimariesAsync(List<string> indices)
+    {
+        try
+        {
+            await watch.PrimariesAsync(indices, cancellation);
+            return [];
+        }
+        catch (StageException)
+        {
+            var shards = await client.ShardsAsync(cancellation);
+            var waiting = shards.Where(copy => copy.Primary && !copy.Serves && indices.Contains(copy.Index)).ToList();
+            if (waiting.Exists(copy => copy.State != ShardState.Unassigned)) throw;
+
+            var failed = new List<Obstacle>();
+            foreach (var copy in waiting.DistinctBy(copy => copy.Index))
+                failed.Add(Obstacle.InWordsOfNode(copy.Index, await client.WhyUnassignedAsync(copy, cancellation)));
+
+            await RemoveHalfRestoredAsync([.. failed.Select(obstacle => obstacle.Index)]);
+            return failed;
+        }
+    }
+
+    /// <summary>
+    /// Such an index holds nothing that the snapshot lacks. It would keep the cluster red, and so keep Deploy from adding
+    /// what it needs.
+    /// </summary>
+    private async Task RemoveHalfRestoredAsync(HashSet<string> failed)
+    {
+        foreach (var (index, mark) in await MarkedAsync())
+        {
+            var isHalfRestored = failed.Contains(index.Name) && mark.Writes is null && index.IsOn(MoveMark.Block);
+            if (isHalfRestored) await client.DeleteIndexAsync(index.Name, cancellation);
+        }
+    }
+
+    private Task RemoveArchivedAsync(List<(IndexSettings Index, MoveMark Mark)> marked)
+    {
+        var archived = marked.SelectMany(each => each.Index.All.Keys, (each, setting) => (each.Index.Name, Setting: setting))
+            .Where(each => MoveRequest.Matches(MoveMark.Archived, each.Setting))
+            .ToList();
+        Archived.UnionWith(archived.Select(each => each.Setting));
+
+        var indices = archived.Select(each => each.Name).Distinct();
+        return client.ChangeSettingsOfAsync(indices, new() { [MoveMark.Archived] = null }, cancellation);
+    }
+
+    private async Task ReopenAsync()
+    {
+        foreach (var (index, _) in await MarkedAsync())
+        {
+            if (index.IsClosed) await client.OpenIndexAsync(index.Name, cancellation);
+        }
+    }
+
+    private async Task<List<(IndexSettings Index, MoveMark Mark)>> MarkedAsync() =>
+    [
+        .. from index in await client.IndexSettingsAsync(cancellation)
+           let mark = MoveMark.Of(index, source.Key)
+           where mark is not null && request.Means(index.Name)
+           select (index, mark),
+    ];
+}

@@ -1,0 +1,124 @@
+using System.IO.Enumeration;
+using System.Net;
+using System.Text.Json.Nodes;
+using Quorum.Clients.Elasticsearch;
+using Quorum.Elasticsearch;
+
+namespace Quorum.Moving;
+
+/// <summary>Asks a node what it makes of the old indices, by simulating templates. It stores nothing, and asks nothing twice.</summary>
+internal sealed class NodeFit(ElasticsearchClient client, CancellationToken cancellation)
+{
+    private static readonly string[] SettingsOfMappings =
+        ["index.analysis.*", "index.similarity.*", "index.mapping.*.limit", "index.max_*_diff"];
+
+    /// <summary>Every node knows these, whatever follows the dot.</summary>
+    private static readonly string[] AlwaysKnown =
+        ["index.analysis.*", "index.similarity.*", "index.routing.allocation.*.*", "index.number_of_replicas"];
+
+    /// <summary>
+    /// The node judges the definition as that of a new index, and refuses forms that an old index may keep. So only these
+    /// words count, which say that something is not installed.
+    /// </summary>
+    private static readonly string[] Missing =
+    [
+        "unknown*type", "failed to find", "has not been configured", "no handler for type", "does not exist",
+        "IOException while reading", "config/",
+    ];
+
+    private readonly Dictionary<string, string?> _refusals = [];
+
+    /// <returns>Null when the node has all the plugins and word lists.</returns>
+    public async Task<Obstacle?> ImageAsync(IndexDescription index)
+    {
+        var said = await RefusalOfAsync(TemplateOf(index));
+        var isMissing = said is not null && Missing.Any(words => FileSystemName.MatchesSimpleExpression($"*{words}*", said));
+        return isMissing ? new(index.Name, $"the nodes lack something that it needs: {said}", Obstacle.AddToImage) : null;
+    }
+
+    /// <summary>Finds the aliases whose filter this version cannot read.</summary>
+    public async Task<List<Obstacle>> FiltersAsync(IEnumerable<IndexDescription> indices)
+    {
+        var filters =
+            from index in indices
+            from alias in index.Aliases
+            where alias.Value?["filter"] is not null
+            select new Filter(index, alias.Key, alias.Value!["filter"]!);
+
+        var obstacles = new List<Obstacle>();
+        foreach (var ofIndex in filters.DistinctBy(filter => (filter.Alias, filter.Query.ToJsonString())).GroupBy(filter => filter.Index))
+        {
+            // A refusal says nothing about the filters if the mappings alone are refused.
+            if (await RefusalOfAsync(TemplateOf(ofIndex.Key, [.. ofIndex])) is null) continue;
+            if (await RefusalOfAsync(TemplateOf(ofIndex.Key)) is not null) continue;
+
+            foreach (var filter in ofIndex)
+            {
+                if (await RefusalOfAsync(TemplateOf(ofIndex.Key, filter)) is { } said)
+                    obstacles.Add(new(filter.Alias, $"the nodes refuse this alias's filter: {said}", "change it on the old cluster"));
+            }
+        }
+
+        return obstacles;
+    }
+
+    /// <summary>Returns the settings that a restore would archive, such as those of Amazon's plugins.</summary>
+    public async Task<HashSet<string>> UnknownSettingsAsync(IEnumerable<IndexDescription> indices)
+    {
+        var doubtful = indices.SelectMany(index => index.Definition.Settings)
+            .Where(setting => setting.Value is not null)
+            .DistinctBy(setting => setting.Key)
+            .Where(setting => !DefinitionGap.IsOwn(setting.Key) && !IsAmong(AlwaysKnown, setting.Key));
+
+        var unknown = new HashSet<string>();
+        foreach (var (name, value) in doubtful)
+        {
+            // Without more words after the name, the node knows the setting, and only denies it to new indices.
+            var said = await RefusalOfAsync(new() { ["settings"] = new JsonObject { [name] = value!.DeepClone() } });
+            if (MoveRequest.Matches($"*unknown setting [*{name}] *", said ?? "")) unknown.Add(name);
+        }
+
+        return unknown;
+    }
+
+    private async Task<string?> RefusalOfAsync(JsonObject template)
+    {
+        var question = template.ToJsonString();
+        if (_refusals.TryGetValue(question, out var known)) return known;
+
+        var body = new JsonObject
+        {
+            ["index_patterns"] = new JsonArray("quorum-move-check"),
+            ["priority"] = int.MaxValue,
+            ["template"] = template,
+        };
+        try
+        {
+            await client.SimulateAsync("/_index_template", body, cancellation);
+            return _refusals[question] = null;
+        }
+        catch (ElasticsearchException e) when (e.Status is HttpStatusCode.BadRequest or HttpStatusCode.InternalServerError)
+        {
+            return _refusals[question] = e.Cause ?? e.Reason;
+        }
+    }
+
+    private static JsonObject TemplateOf(IndexDescription index, params Filter[] filters)
+    {
+        var settings = index.Definition.Settings
+            .Where(setting => IsAmong(SettingsOfMappings, setting.Key))
+            .Select(setting => KeyValuePair.Create(setting.Key, setting.Value?.DeepClone()));
+
+        // The aliases get other names, because theirs may be in use here.
+        var aliases = new JsonObject();
+        foreach (var filter in filters)
+            aliases[$"quorum-move-check-{aliases.Count}"] = new JsonObject { ["filter"] = filter.Query.DeepClone() };
+
+        var mappings = index.Definition.Mappings.DeepClone();
+        return new() { ["settings"] = new JsonObject(settings), ["mappings"] = mappings, ["aliases"] = aliases };
+    }
+
+    private static bool IsAmong(string[] patterns, string setting) => patterns.Any(pattern => MoveRequest.Matches(pattern, setting));
+
+    private sealed record Filter(IndexDescription Index, string Alias, JsonNode Query);
+}

@@ -1,0 +1,46 @@
+using System.Net.Http.Headers;
+using Quorum.Access;
+using Quorum.Foundation;
+
+namespace Quorum.Moving;
+
+/// <summary>The login of the old cluster. It comes from variables, because arguments reach histories and records.</summary>
+internal static class OldLogin
+{
+    public const string User = "OLD_CLUSTER_USER";
+    public const string Password = "OLD_CLUSTER_PASSWORD";
+    public const string ApiKey = "OLD_CLUSTER_API_KEY";
+    public const string CaFile = "OLD_CLUSTER_CA_FILE";
+
+    public const string Hint = $"the login goes into the variables {User} and {Password}, or {ApiKey}";
+
+    /// <exception cref="StageException">The CA cannot be read.</exception>
+    public static HttpClient Connect(Func<string, string?> variable)
+    {
+        var key = Given(ApiKey);
+        var password = Given(Password);
+        var credentials = key is null && password is not null ? new ClusterCredentials(Given(User) ?? "elastic", password) : null;
+
+        var http = new HttpClient(HandlerFor(Given(CaFile), credentials));
+        if (key is null) return http;
+
+        Redaction.Shared.Add(key);
+        http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("ApiKey", key.ReplaceLineEndings(""));
+        return http;
+
+        string? Given(string name) => variable(name) is { Length: > 0 } value ? value : null;
+    }
+
+    private static HttpMessageHandler HandlerFor(string? caFile, ClusterCredentials? credentials)
+    {
+        try
+        {
+            return DirectAccess.Create(caFile is null ? null : File.ReadAllText(caFile), credentials, Redaction.Shared);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or StageException)
+        {
+            throw new StageException(
+                $"{CaFile} names no readable file with a PEM certificate: {caFile}.", $"correct it, then {Advice.Again}");
+        }
+    }
+}

@@ -1,0 +1,36 @@
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Snapshots;
+
+namespace Quorum.Moving;
+
+/// <summary>A move whose last round has not run. Only its copies say so, also those that come back from a snapshot later.</summary>
+/// <param name="AsOf">When the newest of their snapshots began.</param>
+internal sealed record OpenMove(IReadOnlyList<string> Indices, DateTimeOffset AsOf)
+{
+    public const string Option = "--move-give-up", Delete = "delete", Keep = "keep";
+
+    /// <returns>Null when none of the indices is a copy that a move made.</returns>
+    public static OpenMove? Among(IEnumerable<IndexSettings> indices)
+    {
+        var copies = indices.Where(index => RestoreSelection.IsUserData(index.Name) && MoveMark.Of(index) is not null).ToList();
+        if (copies.Count == 0) return null;
+
+        var newest = copies.Max(index => MoveMark.Of(index)!.Taken);
+        return new([.. copies.Select(index => index.Name)], DateTimeOffset.FromUnixTimeMilliseconds(newest));
+    }
+
+    /// <param name="indices">None means all.</param>
+    public static Advice Deleting(IReadOnlyList<string> indices) => GivingUp(Delete, indices);
+
+    /// <inheritdoc cref="Deleting"/>
+    public static Advice Keeping(IReadOnlyList<string> indices) => GivingUp(Keep, indices);
+
+    public override string ToString() => $"{RestoreSelection.Listed(Indices)}, as on the old cluster at {Durations.Day(AsOf)}";
+
+    private static Advice GivingUp(string how, IReadOnlyList<string> indices)
+    {
+        var command = Advice.To("MoveIn").With(Option, how);
+        return indices.Count == 0 ? command : command.With("--move-indices", string.Join('+', indices));
+    }
+}

@@ -1,0 +1,118 @@
+using System.Text.RegularExpressions;
+using Quorum.Foundation;
+using Quorum.Reporting;
+using Quorum.Smoke;
+
+namespace Quorum.Reports;
+
+/// <summary>The first line of a summary and of a report. It says what happened to which cluster, at which commit.</summary>
+internal sealed partial class Headline(RunReport report)
+{
+    private const int ChecksNamed = 3, LongestDetail = 85;
+
+    private readonly RunSubject _subject = report.Subject;
+
+    // The embedded AWS starts for the sake of the commands after it.
+    private readonly List<StageOutcome> _stages =
+    [
+        .. report.Stages.Where(stage =>
+            stage.Stage != "LocalUp" || stage.Result == StageResult.Failed || report.Stages.Count == 1),
+    ];
+
+    public string Text => $"{Cluster}: {(report.Succeeded ? Success() : Failure())}";
+
+    private string Cluster => NamesDeployedCommit ? $"{report.ClusterName} at {_subject.DeployedCommit}" : report.ClusterName;
+
+    /// <summary>What only looks gives the same verdict from any checkout, so the cluster's commit is the one to name.</summary>
+    private bool NamesDeployedCommit =>
+        _subject.DeployedCommit is not null && !_stages.Exists(stage => _subject.IsOfTheDeployment(stage.Stage));
+
+    private string Findings => string.Join(" and ", _subject.Findings);
+
+    private static bool IsCheck(StageOutcome stage) => stage.Stage is "Smoke" or "SmokeTestCluster" or "Verify";
+
+    private string Success()
+    {
+        var works = _stages.FindAll(stage => !IsCheck(stage));
+        if (works.Count == 0) return $"{Name(_stages)} passed{News(", but ", ", with ")}";
+
+        return $"{Name(works)} {Result(works)}{News("; ", "; ")}";
+    }
+
+    private string Result(List<StageOutcome> works)
+    {
+        if (works.Exists(stage => stage.Result == StageResult.Planned)) return "would make changes (a dry run)";
+
+        var lastChange = works.FindLast(stage => stage.Result == StageResult.Changed);
+        if (lastChange is not null) return $"is done{Detail(lastChange)}";
+
+        // Each stage of a deployment has its own reason.
+        var reason = works is [var only] ? Detail(only) : "";
+        return _subject.IsDryRun ? $"would have nothing to do (a dry run){reason}" : $"had nothing to do{reason}";
+    }
+
+    private string Failure()
+    {
+        var failed = _stages.Find(stage => stage.Result == StageResult.Failed);
+        if (failed is null) return "the run failed";
+
+        var work = Name([failed]);
+        if (_subject.IsDryRun) work = $"a dry run of {work}";
+
+        if (_subject.Refusal is { } refusal) return $"{work} {refusal}";
+        if (_subject.Stop == RunStop.Interrupted) return $"{work} was interrupted";
+        if (IsCheck(failed) && report.Smoke is { } smoke && smoke.Count(Verdict.Fail) > 0)
+            return FailedChecks(smoke, failed, work);
+
+        return report.Roll?.Outcome switch
+        {
+            "rolled back" => $"{work} failed, and its slots were rolled back",
+            "halted" => $"{work} halted during the roll",
+            "superseded" => $"{work} was superseded by another run",
+            _ when _subject.WorkOf(failed.Stage) != failed.Stage => $"{work} failed in {failed.Stage}",
+            _ => $"{work} failed",
+        };
+    }
+
+    private string FailedChecks(SmokeResult smoke, StageOutcome test, string work)
+    {
+        var names = smoke.Checks.Where(check => check.Verdict == Verdict.Fail).Select(check => check.Name).ToList();
+        var checks = $"{Words.Count(names.Count, "check")} ({Words.List(names, ChecksNamed)})";
+        var found = _subject.Findings.Count == 0 ? "" : $", and found {Findings}";
+
+        var done = _stages.TakeWhile(stage => stage != test).ToList();
+        return done.Count == 0 || _subject.IsDryRun
+            ? $"{work} failed {checks}{found}"
+            : $"{Name(done)} is done, but the smoke test failed {checks}{found}";
+    }
+
+    /// <summary>Returns the work of these stages, with the commit that it was run from.</summary>
+    private string Name(IEnumerable<StageOutcome> stages)
+    {
+        var works = stages.Select(stage => _subject.WorkOf(stage.Stage)).Distinct().ToList();
+        var name = works.Count == 0 ? "the run" : string.Join(" + ", works);
+        if (_subject.Commit is null || NamesDeployedCommit) return name;
+
+        return works.LastOrDefault() == _subject.Deployment ? $"{name} of {_subject.Commit}" : $"{name} (run at {_subject.Commit})";
+    }
+
+    /// <summary>A run can succeed and still have news that somebody must act on.</summary>
+    private string News(string beforeFindings, string beforeWarnings)
+    {
+        if (_subject.Findings.Count > 0) return $"{beforeFindings}found {Findings}";
+
+        var warnings = report.Warnings.Count;
+        return warnings == 0 ? "" : beforeWarnings + Words.Count(warnings, "warning");
+    }
+
+    /// <summary>Returns as many whole clauses of the stage's own summary as a headline has room for.</summary>
+    private static string Detail(StageOutcome stage)
+    {
+        var line = stage.Summary.Split('\n')[0];
+        var fitting = ClauseEnd().Matches(line).LastOrDefault(end => end.Index is > 0 and <= LongestDetail);
+        return fitting is null ? "" : $"; {line[..fitting.Index]}";
+    }
+
+    [GeneratedRegex("[;:] |$")]
+    private static partial Regex ClauseEnd();
+}

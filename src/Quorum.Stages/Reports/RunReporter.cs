@@ -1,0 +1,75 @@
+using Quorum.Capacity;
+using Quorum.Clients.Git;
+using Quorum.Cluster;
+using Quorum.Cluster.Deployments;
+using Quorum.Cluster.Expiry;
+using Quorum.Declarations.Deploying;
+using Quorum.Drills;
+using Quorum.Foundation;
+using Quorum.Pipeline;
+using Quorum.Provisioning;
+using Quorum.Reporting;
+using Quorum.Running;
+using Quorum.Settings;
+using Quorum.Smoke;
+
+namespace Quorum.Reports;
+
+/// <summary>Gathers the results of a run into the report that people read.</summary>
+internal sealed class RunReporter(QuorumSettings settings, RunResults results, RunSubject subject)
+{
+    /// <summary>Returns the checkout's commit as people read it, or null without git.</summary>
+    /// <param name="deploys">Edits count only for a deployment. Other commands, such as PinAmi, make edits themselves.</param>
+    public static string? CommitOf(string root, bool deploys = false)
+    {
+        var checkout = new Checkout(root);
+        var head = checkout.Head();
+        if (head is null) return null;
+
+        // A workflow puts folders of its own into the checkout.
+        var hasEdits = deploys && Invocation.Current is not { IsJob: true } && checkout.IsDirty();
+        return Checkout.Short(head) + (hasEdits ? " with uncommitted changes" : "");
+    }
+
+    /// <param name="failure">What the first failed stage said. It is empty when none failed.</param>
+    public RunReport Report(IReadOnlyList<StageOutcome> outcomes, string failure, DateTimeOffset now)
+    {
+        var proof = results.Of<RolledCluster>()?.Proof ?? results.Of<DrillResult>()?.Proof;
+        var timeline = results.Of<RolledCluster>()?.Report?.Timeline;
+        if (timeline is not null && proof is not null) timeline = timeline with { Gaps = proof.Gaps };
+
+        return new()
+        {
+            ClusterName = settings.ClusterName,
+            Profile = settings.Profile,
+            At = now,
+            Stages = outcomes,
+            Roll = timeline,
+            Infra = results.Infra?.Changes ?? results.Of<IReadOnlyList<InfraChange>>() ?? [],
+            Before = results.Of<RolledCluster>()?.Before,
+            After = results.Of<ClusterStatus>(),
+            Proof = proof,
+            Smoke = results.Of<SmokeResult>(),
+            Failure = failure,
+            Subject = subject with
+            {
+                Commit = CommitOf(settings.Root, deploys: subject.Deployment is not null),
+                DeployedCommit = results.Of<Standing>()?.Commit is { } deployed ? Checkout.Short(deployed) : null,
+                Findings = [.. Findings()],
+                Facts =
+            [
+                .. results.Of<DriftReport>()?.Facts ?? [],
+                .. results.Of<RoomReport>()?.Facts ?? [],
+                .. results.Of<EndingList>()?.Facts ?? [],
+            ],
+            },
+        };
+    }
+
+    private IEnumerable<string> Findings()
+    {
+        if (results.Of<DriftReport>() is { Changes.Count: > 0 and var changes }) yield return $"{Words.Count(changes, "change")} by hand";
+        if (results.Of<RoomReport>()?.Tiers.Any(tier => tier.IsUrgent) == true) yield return "too little room on the disks";
+        if (results.Of<EndingList>() is { Due.Count: > 0 and var due }) yield return $"{Words.Count(due, "thing")} to renew";
+    }
+}

@@ -1,0 +1,36 @@
+using Quorum.Capacity;
+using Quorum.Cluster.Expiry;
+using Quorum.Declarations.Deploying;
+using Quorum.Pipeline;
+using Quorum.Reporting;
+using Quorum.Running;
+
+namespace Quorum.Reports;
+
+/// <summary>Hands what a run has found to the later steps and jobs of a GitHub workflow.</summary>
+internal sealed class StepOutputs(GitHubActions github, RunResults results)
+{
+    public void Write(RunReport report)
+    {
+        if (results.Of<RolledCluster>()?.Report is { Slots.Count: > 0 } roll)
+        {
+            var digests = roll.Slots.Select(slot => slot.Digest).Where(digest => digest.Length > 0).Distinct();
+            github.SetOutput("digest", string.Join(' ', digests));
+            github.SetOutput("revision", string.Join(' ', roll.Slots.Select(slot => slot.Revision)));
+        }
+
+        if (results.Of<RoomReport>() is { } room) github.SetOutput("room", room.ForTheIssue);
+        if (results.Of<DriftReport>() is { } drift) github.SetOutput("drift", drift.ForTheIssue);
+        if (results.Of<EndingList>() is { } endings)
+        {
+            github.SetOutput("endings", endings.ForTheIssue);
+            github.SetOutput("deploy-due", endings.IsDeployDue ? "true" : "false");
+        }
+
+        if (results.Busy is not null) github.SetOutput("busy", results.Busy);
+        if (results.CanGoOn) github.SetOutput("go-on", "true");
+        if (!report.Succeeded) github.SetOutput("failure", report.Failure);
+        github.SetOutput("cluster", report.ClusterName);
+        github.SetOutput("result", report.Succeeded ? "succeeded" : "failed");
+    }
+}

@@ -1,0 +1,85 @@
+using System.Text.RegularExpressions;
+using Quorum.Foundation;
+using Quorum.Reporting;
+
+namespace Quorum.Reports;
+
+/// <summary>Writes a job's advice as a start of its workflow, because the reader may have no rights at a desk.</summary>
+/// <param name="variable">Reads an environment variable of the run.</param>
+/// <param name="commit">Returns the commit of the run's checkout.</param>
+internal sealed partial class WorkflowInputs(Func<string, string?> variable, Func<string?> commit)
+{
+    /// <summary>Only a job that takes these inputs sets it, to the name of its GitHub environment.</summary>
+    public const string EnvironmentVariable = "QUORUM_WORKFLOW_ENVIRONMENT";
+
+    /// <summary>The workflow's input <c>only</c>. It is empty where the workflow is older than that input.</summary>
+    public const string OnlyVariable = "QUORUM_WORKFLOW_ONLY";
+
+    private const string Refresh = $"{Invocation.Script} RefreshInstances", Deploy = $"{Invocation.Script} Deploy";
+
+    /// <summary>GitHub names the workflow that was started, as <c>owner/name/.github/workflows/file@ref</c>.</summary>
+    private string WorkflowFile =>
+        variable("GITHUB_WORKFLOW_REF") is { Length: > 0 } named ? Path.GetFileName(named.Split('@')[0]) : "deploy.yml";
+
+    /// <returns>A section for the step summary. It is empty when no advice needs an input.</returns>
+    public string Render(RunReport report)
+    {
+        if (variable(EnvironmentVariable) is not { Length: > 0 } environment) return "";
+
+        var starts = report.Stages
+            .SelectMany(stage => stage.Remedy.Steps)
+            .SelectMany(NextCommand.Parts)
+            .Where(part => part.IsCommand ? IsOfTheWorkflow(part.Text) : Option.IsMatch(part.Text))
+            .Select(part => Start(part.Text, environment, report.Succeeded))
+            .Distinct()
+            .ToList();
+        if (report.Subject.Stop == RunStop.OutOfTime) starts = [Start("", environment, hasSucceeded: false) + OnlyUnfinished(environment)];
+
+        if (starts is []) return "";
+
+        var lines = string.Concat(starts.Select(start => $"- `{start}`\n"));
+        return $"\n### The same advice for this workflow\n\n{lines}";
+    }
+
+    /// <summary>Production follows staging as usual, unless this run was not to reach it.</summary>
+    private string OnlyUnfinished(string environment) => variable(OnlyVariable) switch
+    {
+        null or "" => "",
+        "both" when environment == "staging" => "",
+        _ => $" -f only={environment}",
+    };
+
+    private static bool IsOfTheWorkflow(string command) =>
+        IsRefresh(command) || (command.StartsWith(Deploy, StringComparison.Ordinal) && Option.IsMatch(command));
+
+    private static bool IsRefresh(string command) => command.StartsWith(Refresh, StringComparison.Ordinal);
+
+    private string Start(string advice, string environment, bool hasSucceeded)
+    {
+        // A run that has failed needs its own options again, or the earlier refusal would come back.
+        var typed = hasSucceeded ? "" : $"{Advice.Again}";
+        var inputs = InputsIn($"{typed} {advice}");
+        if (inputs.Count > 0) inputs.Insert(0, $"options-for={environment}");
+        if (IsRefresh(advice) || IsRefresh(typed)) inputs.Add("refresh-instances=true");
+
+        // A new run takes the newest commit, and the reader has agreed only to what this one would do.
+        if (!hasSucceeded && commit() is { } own) inputs.Add($"commit={own}");
+
+        return $"gh workflow run {WorkflowFile}{string.Concat(inputs.Select(input => $" -f {input}"))}";
+    }
+
+    private static List<string> InputsIn(string text)
+    {
+        var options = Option.Matches(text).GroupBy(option => option.Groups["name"].Value, option => option.Groups["value"]);
+        return [.. options.Select(option => $"{option.Key}={Joined(option)}")];
+
+        static string Joined(IEnumerable<Group> values) =>
+            string.Join('+', values.SelectMany(value => value.Success ? value.Value.Split('+') : ["true"]).Distinct());
+    }
+
+    // A value is what read-options.sh takes, without the comma or full stop of the sentence around it.
+    [GeneratedRegex(
+        @"--(?<name>clients-restarted)"
+        + @"|--(?<name>confirm|allow|allow-versions|skip-rules) (?<value>[A-Za-z0-9/]([A-Za-z0-9+,._:/-]*[A-Za-z0-9/])?)")]
+    private static partial Regex Option { get; }
+}

@@ -1,0 +1,271 @@
+using Quorum.Cluster;
+using Quorum.Declarations.Deploying;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.History;
+using Quorum.Kibana;
+using Quorum.Moving;
+using Quorum.Pipeline;
+using Quorum.Roll;
+using Quorum.Rollout;
+using Quorum.Running;
+using Quorum.Running.Unfinished;
+using Quorum.Snapshots;
+using Quorum.Snapshots.Restore;
+
+namespace Quorum.Restore;
+
+/// <summary>
+/// Gets data back from a snapshot: it plans, restores the cluster's state and the indices, and proves the result. The
+/// same command continues an interrupted run.
+/// </summary>
+internal sealed record RestoreDataCommand(
+    string? RestoreSnapshot,
+    string? RestoreIndices,
+    string? RestoreFeatures,
+    string? RestorePrefix,
+    string? RestoreFrom,
+    string? Confirm = null,
+    string? RestoreBefore = null,
+    bool RestoreReplace = false)
+    : Command
+{
+    public override Effect Effect => Effect.ChangesCluster;
+
+    public override string Example => "--restore-indices books --restore-prefix restored-";
+
+    /// <summary>It is made from the request, because a program gives that without the options.</summary>
+    public override Advice Finish => TypedOptions.Of(new RestoreDataCommand(
+        Request.Snapshot,
+        Joined(Request.Indices),
+        Joined(Request.Features),
+        Request.Prefix == "" ? null : Request.Prefix,
+        Request.From,
+        RestoreBefore: Request.BeforeText,
+        RestoreReplace: Request.Replaces));
+
+    private bool ReplacesState => Request.IsWholeCluster || Request.Features.Length > 0;
+
+    /// <summary>The options, read and checked.</summary>
+    private RestoreRequest Request
+    {
+        get => field ??= RestoreRequest.Read(
+            RestoreSnapshot, RestoreIndices, RestoreFeatures, RestorePrefix, RestoreFrom, RestoreBefore, RestoreReplace);
+        init;
+    }
+
+    /// <summary>Returns the command for a request that is read already.</summary>
+    public static RestoreDataCommand For(RestoreRequest request) =>
+        new(null, null, null, null, null) { Request = request };
+
+    public override void Check() => _ = Request;
+
+    /// <summary>
+    /// A failure names a next step for each index, and the same command would only fail again. Only a state that is
+    /// half replaced has to be finished. An unfinished mending has its own record.
+    /// </summary>
+    public override async Task<bool> LeavesWorkAsync(CommandRun run, Exception failure) =>
+        ReplacesState && await RestoreSession.IsOpenAsync(run, Request);
+
+    public override async Task<StageOutcome> RunAsync(CommandRun run)
+    {
+        var cluster = await run.ClusterAsync();
+        var declarations = ReplacesState ? new ClusterDeclarations(run.Context) : null;
+
+        return await PlanAndAsync(run, cluster, changes: true, ConfirmedAsync);
+
+        async Task<StageOutcome> ConfirmedAsync(RestoreSession session, InPlaceRestore inPlace, RestorePlans? plans)
+        {
+            inPlace.RequireConfirmed(Confirm);
+            plans?.RequireConfirmed(Confirm, run.Settings.Consent);
+            await inPlace.AdoptRefillsAsync();
+            if (plans is null) return await OnlyMendAsync(session, inPlace);
+
+            var outcome = await new StateRestore(session).WithKibanaBackAsync(plans.First, async () =>
+            {
+                var restored = await RestoreAsync(session, inPlace, plans);
+                return declarations is null ? restored : await PutBackAsync(run, cluster, declarations, restored);
+            });
+
+            inPlace.RequireAllMended();
+            plans.RequireAllSaved(session.Repository);
+            return outcome;
+        }
+    }
+
+    /// <summary>A checkout that is behind must not remove a colleague's users, and must not fail the rescue.</summary>
+    private static async Task<StageOutcome> ApplyFolderAsync(
+        CommandRun run, ProvisionedCluster cluster, ClusterDeclarations declarations, StageOutcome outcome)
+    {
+        try
+        {
+            var guard = new RemovalGuard(run.Context, confirm: null) { Command = Advice.Deploy };
+            await guard.RequireForDefinitionsAsync(cluster, run.Cancellation);
+        }
+        catch (StageException behind)
+        {
+            return outcome.With(StageOutcome.Warning, behind.Message).Advising(behind.Remedy);
+        }
+
+        return await declarations.ApplyAsync(cluster, outcome, run.Progress, run.Cancellation);
+    }
+
+    private static async Task<StageOutcome> PutBackAsync(
+        CommandRun run, ProvisionedCluster cluster, ClusterDeclarations declarations, StageOutcome outcome)
+    {
+        // The restored state may lack Quorum's users, what cluster/ declares, and Kibana's token.
+        outcome = await new OwnUsers(cluster, run.Progress).RequireAsync(outcome, run.Cancellation);
+        outcome = await ApplyFolderAsync(run, cluster, declarations, outcome);
+        if (cluster.Kibana is { } kibana) await kibana.RenewAsync(run.Progress, run.Cancellation);
+        return await new SynonymReload(cluster).AddToAsync(outcome, run.Cancellation);
+    }
+
+    public override async Task<StageOutcome> PreviewAsync(CommandRun run)
+    {
+        var cluster = await run.ClusterAsync();
+
+        // Another cluster's repository is registered while it is read. That needs the lock, also in a dry run.
+        await using var hold = Request.From is null ? null : await run.Context.Lock.HoldAsync(run.Cancellation);
+        return await PlanAndAsync(run, cluster, changes: false, Describe);
+
+        Task<StageOutcome> Describe(RestoreSession session, InPlaceRestore inPlace, RestorePlans? plans)
+        {
+            string?[] parts = [inPlace.Plan.Mends ? $"{inPlace.Plan}" : null, plans?.ToString()];
+            var restored = Words.List(parts.OfType<string>(), none: "nothing");
+            return Task.FromResult(StageOutcome.Planned(Name, $"would restore {restored}"));
+        }
+    }
+
+    /// <summary>Makes and shows the plan, and hands it on. A foreign repository is open only meanwhile.</summary>
+    private async Task<StageOutcome> PlanAndAsync(
+        CommandRun run,
+        ProvisionedCluster cluster,
+        bool changes,
+        Func<RestoreSession, InPlaceRestore, RestorePlans?, Task<StageOutcome>> then)
+    {
+        if (Request.Before > run.Context.Clock.Now)
+            throw new StageException(
+                $"Nothing was changed: {Durations.Day(Request.Before.Value)} lies in the future.",
+                "check the zone in --restore-before, or leave it out for the newest snapshot");
+
+        RestoreSession? session = null;
+        try
+        {
+            session = await RestoreSession.ConnectAsync(run, cluster, Request);
+            if (changes) await session.RegainLoginAsync();
+            await session.OpenSourceAsync(changes);
+
+            var site = await RestoreSite.ReadAsync(session.Client, run.Cancellation);
+            var inPlace = await InPlaceRestore.PlanAsync(session, Request, site);
+            var others = inPlace.Others;
+            var plans = others is null ? null : await new RestorePlanner(session).PlanAsync(others, site);
+            foreach (var line in inPlace.Plan.Lines().Concat(plans?.Lines() ?? [])) run.Output.Say(line);
+            return await then(session, inPlace, plans);
+        }
+        catch (Exception e) when (e is ElasticsearchException or TransientPortException or RefusedPortException)
+        {
+            var cause = e is ElasticsearchException { Cause: not null } refused ? $": {refused.Cause}" : "";
+            throw new StageException(
+                $"The restore stopped: {e.Message}{cause}",
+                $"remove the cause, then {Advice.Again}\nsee {Advice.Docs("restore")}",
+                e);
+        }
+        finally
+        {
+            if (session is not null) await session.CloseSourceAsync();
+        }
+    }
+
+    private async Task<StageOutcome> OnlyMendAsync(RestoreSession session, InPlaceRestore inPlace)
+    {
+        await inPlace.RunAsync();
+        await session.ClearRecordAsync();
+        inPlace.RequireAllMended();
+        if (inPlace.Results is []) return StageOutcome.Unchanged(Name, "nothing is left to restore");
+
+        return StageOutcome.Changed(Name, string.Join("; ", inPlace.Results), ("Snapshot", inPlace.Plan.Snapshots))
+            .With([.. session.Warnings]);
+    }
+
+    private async Task<StageOutcome> RestoreAsync(RestoreSession session, InPlaceRestore inPlace, RestorePlans plans)
+    {
+        var run = session.Run;
+
+        await plans.Replaced.DeleteAsync(session.Client, run.Cancellation);
+
+        // Users, templates and settings come first, because the indices may need them.
+        var record = session.Record ?? await session.BeginAsync(plans, inPlace.Others!);
+        record = await new StateRestore(session).RunAsync(plans.First, record);
+
+        // Red indices are mended in place, and then the missing ones come back.
+        await inPlace.RunAsync();
+        var proofs = new List<RestoreProof>();
+        foreach (var plan in plans.All)
+        {
+            record = await RestoreIndicesAsync(session, plans, plan, record);
+            proofs.AddRange(await RestoreProof.ReadAsync(session.Client, plan, run.Progress, run.Cancellation));
+        }
+
+        // The summary counts all of them.
+        var worstFirst = proofs.OrderByDescending(proof => (proof.Fails, proof is { Against: not null, Same: false }));
+        var shown = proofs.Count <= RestoreSelection.MostLines ? proofs : [.. worstFirst.Take(RestoreSelection.MostLines)];
+        foreach (var proof in shown) run.Output.Say($"{proof.Index}: {proof}");
+        if (shown.Count < proofs.Count) run.Output.Say($"and {proofs.Count - shown.Count} more indices");
+
+        await WarnOfAMoveAsync(session, proofs);
+        await session.FinishAsync(plans);
+        RequireProved(proofs, record);
+        if (record.Undo is not null) run.Output.Say($"The replaced state is kept in snapshot {record.Undo}");
+
+        var mended = inPlace.Results;
+        string[] results = proofs.Count == 0 ? [.. mended] : [.. mended, RestoreProof.Summary(proofs)];
+        var summary = results.Length == 0 ? $"restored {plans}" : $"restored {plans}: {string.Join("; ", results)}";
+        var proofFacts = shown.Select(proof => KeyValuePair.Create($"Index {proof.Index}", $"{proof}"));
+        var outcome = StageOutcome.Changed(Name, summary, ("Snapshot", record.Snapshot)).With([.. proofFacts, .. session.Warnings]);
+        if (Request is not { IsWholeCluster: true, From: not null }) return outcome;
+
+        return outcome.Advising($"for each application's new address, CA and login: {Advice.FirstApplication}");
+    }
+
+    /// <returns>The record, which says afterwards that these indices have their aliases.</returns>
+    private static async Task<RestoreRecord> RestoreIndicesAsync(
+        RestoreSession session, RestorePlans plans, RestorePlan plan, RestoreRecord record)
+    {
+        var snapshot = plan.Snapshot.Snapshot;
+        var order = plans.All.Select(each => each.Snapshot.Snapshot);
+        var hasAliases = record.HasAliasesOf(snapshot, order) || plan.Indices.Count == 0;
+        var noted = hasAliases ? record : record with { WithAliases = [snapshot] };
+        var restore = new IndexRestore(session.Client, session.Repository, session.Watch, session.Warn)
+        {
+            HasAliases = hasAliases,
+            FitsReplicas = !session.IsFromOwnRepository,
+            NoteAliasesAsync = () => hasAliases ? Task.CompletedTask : session.SaveAsync(noted),
+        };
+
+        await restore.RunAsync(plan, session.Run.Cancellation);
+        return noted;
+    }
+
+    private static async Task WarnOfAMoveAsync(RestoreSession session, List<RestoreProof> proofs)
+    {
+        var indices = await session.Client.IndexSettingsAsync(session.Run.Cancellation);
+        if (OpenMove.Among(indices.IntersectBy(proofs.Select(proof => proof.Index), index => index.Name)) is not { } move) return;
+
+        session.Warn($"the snapshot is from between two rounds of a move, so it has brought {move}; "
+            + $"a later one may hold more; to allow writes all the same: {OpenMove.Keeping(move.Indices)}");
+    }
+
+    private static string? Joined(string[] names) => names.Length == 0 ? null : string.Join('+', names);
+
+    private static void RequireProved(IEnumerable<RestoreProof> proofs, RestoreRecord record)
+    {
+        var wrong = proofs.Where(proof => proof.Fails).Select(proof => proof.Index).ToList();
+        if (wrong.Count == 0) return;
+
+        throw new StageException(
+            $"These were restored, but differ from the checksums in {record.Snapshot}: "
+                + $"{RestoreSelection.Listed(wrong)}.",
+            "unless a client has written to them already, do not rely on this snapshot: "
+                + "restore another one under new names");
+    }
+}

@@ -1,0 +1,87 @@
+using System.Globalization;
+using Quorum.Cluster.Deployments;
+using Quorum.Foundation;
+using Quorum.Pipeline;
+using Quorum.Running;
+using Quorum.Secrets;
+using Quorum.Settings;
+using Quorum.Snapshots;
+using Quorum.Snapshots.Restore;
+
+namespace Quorum.Restore;
+
+/// <summary>Restores from each repository's newest whole snapshot under another name, compares the result, and removes it.</summary>
+/// <param name="DrillIndex">An index or a data stream. Null chooses one of each.</param>
+internal sealed record RestoreDrillCommand(string? DrillIndex) : Command
+{
+    public override Effect Effect => Effect.ChangesCluster;
+
+    /// <summary>A drill that fails removes its index too.</summary>
+    public override Task<bool> LeavesWorkAsync(CommandRun run, Exception failure) => Task.FromResult(false);
+
+    public override async Task<StageOutcome> RunAsync(CommandRun run)
+    {
+        var cluster = await run.AnnounceDeployedClusterAsync();
+        var repositories = await cluster.RepositoriesAsync(ClusterUse.Deploy, run.Cancellation);
+        var outcome = await DrillAsync(run, cluster, repositories[0]);
+        if (repositories is not [_, var backup]) return outcome;
+
+        var second = await DrillAsync(run, cluster, backup);
+        if (second.Result == StageResult.Unchanged) return outcome;
+
+        return (second with { Summary = $"{outcome.Summary}; in {backup.Goal.Name}: {second.Summary}", Facts = outcome.Facts })
+            .With([.. second.Facts.Select(OfBackup)]);
+
+        static KeyValuePair<string, string> OfBackup(KeyValuePair<string, string> fact) =>
+            fact.Key == StageOutcome.Warning ? fact : new($"Backup's {fact.Key.ToLowerInvariant()}", fact.Value);
+    }
+
+    private async Task<StageOutcome> DrillAsync(CommandRun run, ProvisionedCluster cluster, ClusterSnapshots deployed)
+    {
+        var repository = await deployed.EnsureAsync(run.Progress, run.Cancellation);
+
+        // A deployment may not read what users wrote, so the drill has a user of its own.
+        var client = await cluster.ClientAsync(ClusterUse.Drill, run.Cancellation);
+        var (goal, clock) = (deployed.Goal, run.Context.Clock);
+        var comparison = new RestoreComparison(client, new(client, goal, clock), goal, clock);
+        var results = await comparison.RunAllAsync(
+            DrillIndex, mayFindNothing: DrillIndex is null, run.Progress, run.Cancellation);
+        if (results is []) return StageOutcome.Unchanged(Name, "nothing to restore: no index has documents yet");
+
+        var first = results[0];
+        var outcome = StageOutcome.Changed(
+            Name,
+            string.Join("; ", results.Select(Describe)),
+            ("Repository", $"{repository.Name} ({repository.Type})"),
+            ("Snapshot", first.Snapshot),
+            ("Index", first.Index),
+            ("Documents", $"{first.Digest.Count}"),
+            ("Checksum", first.Digest.Sha256 == "" ? "none" : $"sha256 {first.Digest.Sha256}"));
+
+        foreach (var busy in results.Where(result => !result.IsCompared))
+        {
+            var other = Advice.To("RestoreDrill").With("--drill-index", "NAME");
+            outcome = outcome.With(StageOutcome.Warning, $"{busy.Index} could not be compared; name an index at rest: {other}");
+        }
+
+        var changed = results.Find(result => result.DiffersFrom is not null);
+        if (changed is null) return outcome;
+        return outcome.With(
+            "Compared", $"with a snapshot taken for it: the index was written to since {changed.DiffersFrom}");
+    }
+
+    private static string Describe(RestoreComparison.Result result)
+    {
+        var what = result.Stream is null ? result.Index : $"{result.Index} of the data stream {result.Stream}";
+        var seconds = result.Took.TotalSeconds.ToString("0.0", CultureInfo.InvariantCulture);
+        var found = $"{result.Digest.Count} documents, {result.Proof}";
+        return $"{what} came back from {result.Snapshot} in {seconds} s: {found}";
+    }
+
+    public override Task<StageOutcome> PreviewAsync(CommandRun run) => Task.FromResult(Preview(run.Settings));
+
+    public StageOutcome Preview(QuorumSettings settings) => StageOutcome.Planned(
+        Name,
+        $"would restore one index under a name beginning with {RestoreComparison.Prefix}, compare it and remove it, "
+            + $"on {settings.ClusterName}");
+}

@@ -1,0 +1,95 @@
+using Quorum.Clients.Aws;
+using Quorum.Cluster.Slots;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Snapshots;
+using Quorum.Snapshots.Choice;
+using Quorum.Snapshots.Restore;
+
+namespace Quorum.Restore;
+
+/// <summary>Chooses the snapshots of a restore, and checks its plans. It changes nothing.</summary>
+internal sealed class RestorePlanner(RestoreSession session)
+{
+    private RestoreRecord? Record => session.Record;
+
+    private CancellationToken Cancellation => session.Run.Cancellation;
+
+    /// <param name="request">The part of the session's request that is not mended in place.</param>
+    /// <exception cref="StageException">The restore is refused, and nothing was changed.</exception>
+    public async Task<RestorePlans> PlanAsync(RestoreRequest request, RestoreSite site)
+    {
+        if (Record is not null && !await RecordHoldsAsync(request, site)) session.DropRecord();
+
+        // The record is written after the deletion, so a run that finds it deletes nothing that has come since.
+        var replaced = ReplacedData.None;
+        if (request.Replaces && Record is null)
+            (replaced, site) = await ReplacedData.ReadAsync(session.Client, request, site, Cancellation);
+
+        var (choice, snapshots) = await ChooseAsync(request, site);
+        var plans = await PlansOfAsync(choice, site);
+        if (!session.IsFromOwnRepository) await MountedIndices.RequireNoneAsync(session.Client, plans, Cancellation);
+
+        if (Record is not { HasState: true }) await RequireSafeStateAsync(plans[0]);
+        var state = await new StateRestore(session).LookAsync(plans[0]);
+        return new(plans, choice, state, snapshots.Max(each => each.EndTimeInMillis)) { Replaced = replaced };
+    }
+
+    /// <summary>
+    /// Elasticsearch finishes a restore whose runner has ended, so a record can outlive its work by months. What is
+    /// missing or lost after that is a new loss, and must come from the newest snapshot.
+    /// </summary>
+    private async Task<bool> RecordHoldsAsync(RestoreRequest request, RestoreSite site)
+    {
+        var catalogue = await session.CatalogueAsync();
+        var recorded = await catalogue.FirstAsync(catalogue.All.Where(each => each.Snapshot == Record!.Snapshot), _ => true, Cancellation);
+        if (recorded is null) return false;
+        if (request.IsWholeCluster) return true;
+        if (request.Features.Length > 0)
+        {
+            var all = await catalogue.ForAsync(request with { Snapshot = null }, site.Oldest, until: null, Cancellation);
+            return !Record!.IsLostAgain(request.Features, site, recorded, all);
+        }
+
+        var (choice, _) = await ChooseAsync(request, site);
+        return (await PlansOfAsync(choice, site)).TrueForAll(plan => plan.Pending.Count == 0);
+    }
+
+    /// <summary>An interrupted run chooses among the same snapshots as before.</summary>
+    private async Task<(SnapshotChoice Choice, List<SnapshotContent> Among)> ChooseAsync(RestoreRequest request, RestoreSite site)
+    {
+        var asked = Record is { SnapshotsUntil: null } ? request with { Snapshot = Record.Snapshot } : request;
+        var catalogue = await session.CatalogueAsync();
+        var snapshots = await catalogue.ForAsync(asked, site.Oldest, Record?.SnapshotsUntil, Cancellation);
+        return (SnapshotChoice.For(snapshots, asked, site.Oldest), snapshots);
+    }
+
+    private async Task<List<RestorePlan>> PlansOfAsync(SnapshotChoice choice, RestoreSite site)
+    {
+        var plans = new List<RestorePlan>();
+        foreach (var part in choice.Parts)
+        {
+            var name = part.Snapshot.Snapshot;
+            var found = await session.Client.SnapshotContentsAsync(session.Repository, name, Cancellation);
+            var snapshot = found.Single();
+            var cleared = await HiddenIndices.MakeWayAsync(session.Client, part.Request, snapshot, site, Cancellation);
+            plans.Add(new(part.Request, snapshot, cleared, session.Resumes));
+        }
+
+        return plans;
+    }
+
+    /// <summary>Refuses a state that would stop the nodes, or lock Quorum out.</summary>
+    private async Task RequireSafeStateAsync(RestorePlan plan)
+    {
+        if (plan.Features.Contains(RestoreRequest.GlobalState))
+            await ReadinessPort.RequireSafeAsync(session.Run.Context.EcsCluster, session.Cluster.Infra, Cancellation);
+        if (session.Logins is null) return;
+
+        var name = session.Cluster.Secrets.Names.ElasticPassword;
+        var password = await session.Run.Context.Aws.Ssm.FindAsync(name, Cancellation);
+        var isOlderThanSnapshot = password?.LastModifiedDate?.ToUniversalTime() < plan.Snapshot.Started.UtcDateTime;
+        var keepsPassword = session.IsFromOwnRepository && isOlderThanSnapshot;
+        if (!keepsPassword) await session.Logins.RequireWayBackInAsync(Cancellation);
+    }
+}

@@ -1,0 +1,230 @@
+using Quorum.Clients.Changes;
+using Quorum.Cluster;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Pipeline;
+using Quorum.Rollout;
+using Quorum.Running;
+using Quorum.Secrets;
+using Quorum.Snapshots;
+using Quorum.Snapshots.Choice;
+using Quorum.Snapshots.Repair;
+using Quorum.Snapshots.Restore;
+
+namespace Quorum.Restore;
+
+/// <summary>
+/// What the steps of one restore share: the connection, the repository and the record.
+/// </summary>
+internal sealed class RestoreSession
+{
+    private readonly RestoreRequest _request;
+
+    private bool _mustCloseSource;
+    private SnapshotCatalogue? _catalogue;
+
+    /// <summary>The records of all unfinished restores, as SSM has them.</summary>
+    private RestoreRecord? _stored;
+
+    private RestoreSession(
+        CommandRun run, ProvisionedCluster cluster, RestoreRequest request, ElasticsearchClient client, string uuid)
+    {
+        Run = run;
+        Cluster = cluster;
+        Client = client;
+        ClusterUuid = uuid;
+        Watch = new(client, run.Context.Clock, run.Progress);
+        _request = request;
+    }
+
+    public CommandRun Run { get; }
+
+    public ProvisionedCluster Cluster { get; }
+
+    public string ClusterUuid { get; }
+
+    /// <summary>The superuser's client.</summary>
+    public ElasticsearchClient Client { get; }
+
+    public RestoreWatch Watch { get; }
+
+    /// <summary>Null unless the restore replaces the users.</summary>
+    public RestoredLogins? Logins { get; private set; }
+
+    /// <inheritdoc cref="Logins"/>
+    public RestoredKeys? Keys { get; private set; }
+
+    /// <summary>The record of an interrupted run of the same request, or null.</summary>
+    public RestoreRecord? Record { get; private set; }
+
+    /// <summary>An earlier run of the same request may have done a part of it, or all of it.</summary>
+    public bool Resumes { get; private set; }
+
+    public List<KeyValuePair<string, string>> Warnings { get; } = [];
+
+    public bool IsFromOwnRepository => Source is null;
+
+    public string Repository => Source?.Repository.Name ?? RepositoryGoal.DefaultName;
+
+    public ClusterSnapshots OwnSnapshots =>
+        new(Client, RepositoryGoal.For(Run.Settings, Cluster.Infra), Run.Context.Clock);
+
+    /// <summary>Null for the cluster's own repository.</summary>
+    private RestoreSource? Source { get; init; }
+
+    private CancellationToken Cancellation => Run.Cancellation;
+
+    /// <summary>
+    /// Identifies this request on this cluster. A record with another key belongs to another restore.
+    /// </summary>
+    private string Key => $"{ClusterUuid} {_request.Key}";
+
+    public static async Task<RestoreSession> ConnectAsync(
+        CommandRun run, ProvisionedCluster cluster, RestoreRequest request)
+    {
+        var source = request.From is null ? null : await new SourceFinder(run, "--restore-from").FindAsync(request.From);
+        var uuid = await cluster.Site.Store.ReadBootstrappedAsync(run.Cancellation);
+        if (uuid is null)
+            throw new StageException(
+                $"{cluster.Infra.ClusterName} is not deployed: a restore needs a cluster.", Advice.Deploy);
+
+        var login = await cluster.LoginAsync(ClusterUse.Admin, run.Cancellation);
+        var nodes = await cluster.NodesAsync(run.Cancellation);
+        var session = new RestoreSession(run, cluster, request, cluster.Connect(login, nodes), uuid)
+        {
+            Source = source,
+        };
+        if (login is not null && request.Features.Contains(RestoreRequest.Security))
+        {
+            var secrets = cluster.Secrets;
+            session.Logins = new(
+                secrets.Store, secrets.Names, login, other => cluster.Connect(other, nodes), run.Context.Clock);
+            session.Keys = new(session.Client, run.Context.Clock.Now);
+        }
+
+        session._stored = await ReadRecordsAsync(run);
+        session.Record = session._stored?.Of(session.Key);
+        session.Resumes = session.Record is not null || run.Work.Resumed is not null;
+        return session;
+    }
+
+    /// <summary>Returns true while the request has a record.</summary>
+    public static async Task<bool> IsOpenAsync(CommandRun run, RestoreRequest request)
+    {
+        var cluster = await run.ClusterAsync();
+        var uuid = await cluster.Site.Store.ReadBootstrappedAsync(run.Cancellation);
+        var records = await ReadRecordsAsync(run);
+        return records?.Of($"{uuid} {request.Key}") is not null;
+    }
+
+    /// <summary>
+    /// An interrupted run may have restored the users, and with them another password of the superuser.
+    /// </summary>
+    public async Task RegainLoginAsync()
+    {
+        if (Record is not { HasState: false } || Logins is null) return;
+        if (!await Logins.IsIndexAwayAsync(Cancellation)) await Logins.RegainAsync(Cancellation);
+    }
+
+    /// <param name="changes">A real restore also removes a registration that an interrupted run has left.</param>
+    public async Task OpenSourceAsync(bool changes)
+    {
+        if (Source is null) return;
+
+        var hasRegistered = await Source.OpenAsync(Client, Cancellation);
+        _mustCloseSource = hasRegistered || changes;
+    }
+
+    /// <summary>The snapshots of <see cref="Repository"/>. They are listed once.</summary>
+    public async Task<SnapshotCatalogue> CatalogueAsync()
+    {
+        if (_catalogue is not null) return _catalogue;
+
+        var all = await SnapshotCatalogue.ListAsync(Client, Repository, Cancellation);
+        return _catalogue = _request.Before is { } time ? all.Before(time) : all;
+    }
+
+    public async Task CloseSourceAsync()
+    {
+        if (_mustCloseSource) await Source!.CloseAsync(Client);
+    }
+
+    /// <summary>Makes this run begin anew, because its record has outlived its work.</summary>
+    public void DropRecord() => Record = null;
+
+    /// <summary>Saves the state that the restore replaces, and writes the record.</summary>
+    public async Task<RestoreRecord> BeginAsync(RestorePlans plans, RestoreRequest rest)
+    {
+        var plan = plans.First;
+        var isAPart = !rest.Indices.SequenceEqual(_request.Indices);
+        var undo = plan.Features.Count > 0 ? await SaveReplacedStateAsync() : null;
+        var record = new RestoreRecord(Key, plan.Snapshot.Snapshot, await PlacementAsync(), undo)
+        {
+            SnapshotsUntil = plans.SnapshotsUntil,
+            Indices = isAPart ? rest.Indices : null,
+        };
+        if (Logins is not null && !await Logins.IsIndexAwayAsync(Cancellation))
+            record = record with { WorkingKeys = await Keys!.NoteAsync(Cancellation) };
+
+        await SaveAsync(record);
+        return record;
+    }
+
+    /// <summary>Waits for the replicas, and clears the record.</summary>
+    public async Task FinishAsync(RestorePlans plans)
+    {
+        var restored = plans.All.SelectMany(plan => plan.Indices).Select(index => index.As);
+        var whyYellow = await Watch.ReplicasAsync(restored, Cancellation);
+        if (whyYellow is not null) Warn(whyYellow);
+
+        await ClearRecordAsync();
+    }
+
+    public async Task ClearRecordAsync()
+    {
+        if (_stored?.Of(Key) is not null) await WriteAsync(_stored.Without(Key));
+    }
+
+    /// <summary>
+    /// Moves an earlier release's refills to the record of the mendings, before anything else is written.
+    /// </summary>
+    public async Task AdoptRefillsAsync(MendStore mendings)
+    {
+        if (await mendings.AdoptRefillsAsync(Cancellation)) await WriteAsync(_stored! with { Refilling = [] });
+        if (Record is not null) Record = Record with { Refilling = [] };
+    }
+
+    /// <summary>Returns the persistent settings that decide where shards may go.</summary>
+    public async Task<Dictionary<string, string>> PlacementAsync()
+    {
+        var settings = await Client.SettingsAsync(Cancellation);
+        return settings.Persistent.Where(setting => RestoreRecord.IsPlacement(setting.Key)).ToDictionary();
+    }
+
+    public Task SaveAsync(RestoreRecord record) => WriteAsync(record.Before(_stored?.Without(Key)));
+
+    public void Warn(string text) => Warnings.Add(new(StageOutcome.Warning, text));
+
+    private static async Task<RestoreRecord?> ReadRecordsAsync(CommandRun run) =>
+        RestoreRecord.Parse(await run.Context.Records.ReadAsync(RecordName.Restore, run.Cancellation));
+
+    /// <returns>The name of the snapshot that has it, or null when none could be taken.</returns>
+    private async Task<string?> SaveReplacedStateAsync()
+    {
+        var health = await Client.HealthAsync(Cancellation);
+        if (health.Status == HealthStatus.Red)
+        {
+            Warn("the cluster was red, so no snapshot of the replaced state was taken");
+            return null;
+        }
+
+        var taken = await OwnSnapshots.TakeAsync(RestoreSelection.Undo, null, Run.Progress, Cancellation);
+        return taken.Snapshot;
+    }
+
+    private async Task WriteAsync(RestoreRecord? records)
+    {
+        await Run.Context.Records.WriteAsync(RecordName.Restore, records?.ToString() ?? RestoreRecord.None, Cancellation);
+        _stored = records;
+    }
+}

@@ -1,0 +1,60 @@
+using Quorum.Cluster;
+using Quorum.Cluster.Deployments;
+using Quorum.Foundation;
+using Quorum.Rollout;
+using Quorum.Running;
+using Quorum.Secrets;
+using Quorum.Status;
+
+namespace Quorum.Roll.Back;
+
+/// <summary>
+/// Takes every slot to its last good revision, under the same rules and write proof. A second run has the same goal,
+/// whether the first one ended or not. Only a deployment goes forward again.
+/// </summary>
+/// <param name="EcsAlone">Goes on while Elasticsearch does not answer. It is only for a cluster that is down.</param>
+internal sealed record RollbackCommand(bool EcsAlone) : Command
+{
+    public override Effect Effect => Effect.ChangesCluster;
+
+    public override async Task<StageOutcome> RunAsync(CommandRun run)
+    {
+        var cluster = await run.ClusterAsync();
+        await LossAdvice.RequireNoneOfSlotsAsync(run.Context, run.Cancellation);
+
+        // A cluster that is down must come back first, whatever its shape.
+        var isDown = EcsAlone && await cluster.WhyAwayAsync(run.Cancellation) is not null;
+        if (!isDown) await new ShapeChange(run.Context, cluster).RequireFinishedAsync(run.Cancellation);
+
+        var (outcome, rolled) = await new TakingBack(run, cluster).RunAsync(Name, EcsAlone);
+
+        run.Results.Keep(rolled);
+        if (outcome.Result == StageResult.Unchanged)
+        {
+            const string summary = "no slot was restarted: each runs the last good revision that Quorum knows";
+            return (outcome with { Summary = summary })
+                .Advising("to go further back, revert the change in the repository and deploy it");
+        }
+
+        var next = (await run.Context.Deployed.ReadAsync(run.Cancellation)).Rejected is null
+            ? "the next Deploy brings the rejected change back: revert it in the repository first"
+            : "revert or correct the change in the repository: until then, a Deploy leaves the nodes as they are";
+        return outcome with { Next = [next] };
+    }
+
+    public override async Task<StageOutcome> PreviewAsync(CommandRun run)
+    {
+        var cluster = await run.ClusterAsync();
+        await new ShapeChange(run.Context, cluster).RequireFinishedAsync(run.Cancellation);
+        var back = new TakingBack(run, cluster);
+        var goal = await back.GoalAsync(register: false);
+
+        // A preview looks only once, so copies that do not move now count as stuck.
+        var seen = await cluster.ObserveAsync(goal, ClusterUse.Deploy, run.Cancellation);
+        seen = seen with { Memory = seen.Memory with { StuckSince = DateTimeOffset.MinValue } };
+
+        var plan = Planner.PlanRoll(seen, goal, back.Policy);
+        var text = $"{plan}".TrimEnd();
+        return plan.NothingToDo ? StageOutcome.Unchanged(Name, text) : StageOutcome.Planned(Name, text);
+    }
+}

@@ -1,0 +1,73 @@
+using Quorum.Clients.Aws;
+using Quorum.Cluster.Slots;
+using Quorum.Images;
+using Quorum.Infra;
+using Quorum.Pipeline;
+using Quorum.Registry;
+using Quorum.Rollout;
+
+namespace Quorum.Roll;
+
+/// <summary>Moves slots to their declared instance type. One restart brings the instance and a task that fits it.</summary>
+internal sealed class NewInstanceTypes(StageContext context, ProvisionedCluster cluster)
+{
+    private const string Unread = "The slots' instances could not be read", Rights = "ecs:Describe*, ecs:List*, ec2:Describe*";
+
+    /// <summary>A slot that runs on one of its fallback types stays there.</summary>
+    public async Task<IReadOnlyList<SlotSpec>> FindAsync(CancellationToken cancellation)
+    {
+        var declared = context.Settings.Infra;
+        var types = await TypesAsync(cancellation);
+        return [.. declared.Slots.Where(slot => types.Contains(slot.Name) && !types[slot.Name].Intersect(FitFor(slot)).Any())];
+
+        IEnumerable<string> FitFor(SlotSpec slot) => declared.FallbacksOf(slot.InstanceType).Append(slot.InstanceType);
+    }
+
+    /// <summary>Leaves out the slots whose next instance has another type. Their present task may not fit it.</summary>
+    public async Task<List<SpotSlot>> KeepingTheirTypeAsync(List<SpotSlot> slots, CancellationToken cancellation)
+    {
+        if (slots.Count == 0) return slots;
+
+        var moving = await FindAsync(cancellation);
+        var keeping = context.Settings.Infra.Slots.Select(slot => slot.Name).Except(moving.Select(slot => slot.Name));
+        return [.. slots.IntersectBy(keeping, slot => slot.Name)];
+    }
+
+    public static IEnumerable<string> Describe(IEnumerable<SlotSpec> slots) =>
+        from slot in slots
+        group slot.Name by slot.InstanceType into same
+        select $"move {string.Join(", ", same)} to {same.Key} instances, with their volumes";
+
+    /// <summary>
+    /// Says whether the move is the whole deployment. Otherwise it comes last, so that a new image that fails can still be rolled back.
+    /// A slot that is down cannot wait for that, because it may lack the memory of its next instance.
+    /// </summary>
+    public async Task<bool> AreAllAsync(IReadOnlyList<SlotSpec> slots, PushedImage image, CancellationToken cancellation)
+    {
+        if (slots.Count == 0 || LeavingSlots.AreIn(cluster.Infra) || !await cluster.HasFormedAsync(cancellation)) return false;
+
+        var types = await TypesAsync(cancellation);
+        var present = slots.ToDictionary(slot => slot.Name, slot => types[slot.Name].First());
+        var version = context.Settings.ElasticsearchVersion;
+        var unmoved = await cluster.Site.GoalAsync(image, version, register: false, cancellation, types: present);
+        var ecs = await AwsFailures.Explain(Unread, Rights, () => cluster.Site.Ecs.ReadAsync(unmoved, cancellation).AsTask());
+
+        var keepsShape = ecs.Slots.All(service => service.Exists) && RoleChanges.Pending(unmoved, ecs).IsEmpty;
+        var keepsVersion = ecs.Slots.All(service => service.Version == unmoved.Slots[0].Version);
+        var changesNoMore = unmoved.All.All(slot => unmoved.Slots[slot].Target == ecs.Slots[slot].TaskDefinition);
+        var anyIsDown = ecs.Slots.Any(service => service.Task is not { Health: TaskHealth.Healthy } || SlotFailure.IsOutOfMemory(service));
+        return keepsShape && keepsVersion && (changesNoMore || anyIsDown);
+    }
+
+    public async Task<Goal> GoalAsync(IReadOnlyList<SlotSpec> slots, PushedImage image, CancellationToken cancellation)
+    {
+        var next = slots.ToDictionary(slot => slot.Name, slot => slot.InstanceType);
+        var goal = await cluster.Site.GoalAsync(image, context.Settings.ElasticsearchVersion, register: true, cancellation, types: next);
+        var templates = await AwsFailures.Explain(Unread, Rights, () => cluster.Site.Instances.TemplatesAsync(cancellation));
+        var moved = goal.Slots.Select(slot => next.ContainsKey(slot.Name) ? slot with { Launch = templates[slot.Name] } : slot);
+        return DeclaredAttributes.Add(new(goal.ClusterName, moved), context.Settings);
+    }
+
+    private Task<ILookup<string, string>> TypesAsync(CancellationToken cancellation) =>
+        AwsFailures.Explain(Unread, Rights, () => cluster.Site.TypesAsync(cancellation));
+}

@@ -1,0 +1,208 @@
+using System.Net;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Quorum.Clients.Elasticsearch;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Rollout;
+using Quorum.Smoke;
+
+namespace Quorum.Roll.Proof;
+
+/// <summary>
+/// Runs a proof's clients on the bastion (<c>proof.py</c>), because by RunCommand each write would take a second or
+/// two. It collects their log and replays it to the proof's own clients, and is their clock meanwhile: its time is that
+/// of the line being replayed.
+/// </summary>
+/// <param name="endpoint">The load balancer; null without one.</param>
+internal sealed class BastionProof(
+    ElasticsearchClient client,
+    Uri? endpoint,
+    string run,
+    IReadOnlyList<string> indices,
+    ProofOptions options,
+    IClock clock) : IClock
+{
+    /// <summary>
+    /// Each start has its own range of document numbers, because the log of an earlier one may be incomplete.
+    /// </summary>
+    private const int NumbersPerStart = 10_000_000, MostStarts = 200;
+
+    private const int LeaseSeconds = 180, AttemptSeconds = 10, ViewsPerSecond = 40;
+
+    /// <summary>The log of this much time fits into the output of one command.</summary>
+    private static readonly TimeSpan CollectEvery = TimeSpan.FromSeconds(15);
+
+    private readonly Uri[] _nodes = endpoint is null ? [.. client.Nodes] : [.. client.Nodes, endpoint];
+    private readonly Dictionary<int, LocalView> _views = [];
+    private Collected _first = null!;
+    private DateTimeOffset _began;
+    private int _starts, _read;
+
+    public DateTimeOffset Now { get; private set; }
+
+    public Task Delay(TimeSpan time, CancellationToken cancellation) => clock.Delay(time, cancellation);
+
+    /// <summary>Ends the clients of a killed proof. They would create its indices again.</summary>
+    public static Task StopAbandonedAsync(ElasticsearchClient client, string run, CancellationToken cancellation) =>
+        AskAsync(client, run, "abandon", [], cancellation);
+
+    /// <summary>Returns when the first write was acknowledged, or after some seconds without one.</summary>
+    /// <remarks>It cannot be cancelled: nobody would stop the clients.</remarks>
+    public async Task StartAsync()
+    {
+        _first = await BeginAsync();
+        Now = _began;
+    }
+
+    /// <summary>
+    /// Collects until it is stopped. Clients that were lost with their bastion are started on the next one.
+    /// </summary>
+    public async Task FollowAsync(IReadOnlyList<ProofClient> clients, ProofWatcher watcher, CancellationToken stop)
+    {
+        var runs = Replay(_first, clients, watcher);
+        var isLast = false;
+        while (!isLast)
+        {
+            await clock.PauseAsync(CollectEvery, stop);
+            isLast = stop.IsCancellationRequested;
+            try
+            {
+                if (runs || isLast)
+                {
+                    var collected = await CollectAsync(isLast ? "stop" : "collect");
+                    runs = Replay(collected, clients, watcher);
+                }
+
+                var needsRestart = !runs && !isLast && _starts < MostStarts;
+                if (needsRestart) runs = Replay(await BeginAsync(), clients, watcher);
+            }
+            catch (Exception lost) when (lost is ElasticsearchException or StageException)
+            {
+                // The next collection brings the same lines. After the last one, the silence counts as a gap.
+                if (isLast) Now = clock.Now;
+            }
+        }
+    }
+
+    private Task<Collected> CollectAsync(string what) =>
+        AskAsync(client, run, what, new() { ["start"] = _starts, ["from"] = _read }, CancellationToken.None);
+
+    private async Task<Collected> BeginAsync()
+    {
+        var started = await AskAsync(client, run, "start", StartOrder(), CancellationToken.None);
+        _starts++;
+        _read = 0;
+        _began = clock.Now - TimeSpan.FromMilliseconds(started.Now);
+        return started;
+    }
+
+    private JsonObject StartOrder()
+    {
+        var count = client.Nodes.Count;
+        int[][] atEndpoint = endpoint is null ? [] : [[count]];
+        int[][] writers = [.. Enumerable.Range(0, options.Writers).Select(NodesFrom), .. atEndpoint];
+        int[][] readers = [.. Enumerable.Range(options.Writers, options.Readers).Select(NodesFrom), .. atEndpoint];
+
+        var order = JsonSerializer.SerializeToNode(new
+        {
+            start = _starts + 1,
+            from = 0,
+            firstNumber = (_starts * NumbersPerStart) + 1,
+            indices,
+            nodes = _nodes,
+            endpoint = count,
+            writers = writers.Length,
+            clients = writers.Concat(readers),
+            attemptSeconds = AttemptSeconds,
+            leaseSeconds = LeaseSeconds,
+            writePause = options.WritePause.TotalSeconds,
+            retryPause = options.RetryPause.TotalSeconds,
+            healthPause = options.HealthPause.TotalSeconds,
+            viewPause = Math.Max(ProofWatcher.ViewPause.TotalSeconds, (double)count / ViewsPerSecond),
+            wholeView = ElasticsearchClient.WholeViewPath,
+            briefView = ElasticsearchClient.BriefViewPath,
+        });
+        return order!.AsObject();
+
+        int[] NodesFrom(int first) => [.. Enumerable.Range(first, count).Select(node => node % count)];
+    }
+
+    // The job itself asks no node, so any node will do and none has to be found.
+    private static Task<Collected> AskAsync(
+        ElasticsearchClient client, string run, string what, JsonObject order, CancellationToken cancellation)
+    {
+        order["run"] = run;
+        order["do"] = what;
+
+        var anyNode = client.Only(client.Nodes[0]);
+        return anyNode.RunJobAsync<Collected>($"/proof/{what}", new("proof", order, TimeSpan.Zero), cancellation);
+    }
+
+    /// <returns>Whether the clients still run.</returns>
+    private bool Replay(Collected collected, IReadOnlyList<ProofClient> clients, ProofWatcher watcher)
+    {
+        _read += collected.Log.Length;
+        foreach (var text in collected.Log.Split('\n', StringSplitOptions.RemoveEmptyEntries))
+        {
+            var line = Line.Parse(text);
+            var node = _nodes[line.Node];
+            Now = _began + TimeSpan.FromMilliseconds(line.At);
+            switch (line.Kind)
+            {
+                case "health":
+                    watcher.Saw(line.Health());
+                    break;
+                case "view":
+                    if (line.Text is not null) _views[line.Node] = ElasticsearchClient.ViewOf(line.Text);
+                    watcher.Saw(node, _views[line.Node]);
+                    break;
+                default:
+                    clients[line.Client].Replay(line.Number, line.IsGood ? null : line.Error(node));
+                    break;
+            }
+        }
+
+        // A bastion that has never heard of the clients does not know their time.
+        Now = collected.Now > 0 ? _began + TimeSpan.FromMilliseconds(collected.Now) : clock.Now;
+        return collected.Runs;
+    }
+
+    /// <param name="Now">Milliseconds since the clients began.</param>
+    /// <param name="Log">Whole lines of ASCII.</param>
+    private sealed record Collected(bool Runs, long Now, string Log);
+
+    /// <param name="Number">The number of the document that was written.</param>
+    /// <param name="Text">Why it failed, the health, or a view that differs from the node's last one.</param>
+    private sealed record Line(
+        string Kind, int Client, long At, int Node, int Status, int Number, string? Failure, string? Text)
+    {
+        public bool IsGood => Status is >= 200 and < 300;
+
+        public static Line Parse(string text)
+        {
+            var all = JsonNode.Parse(text)!;
+            return new(
+                Kind: (string)all[0]!,
+                Client: (int)all[1]!,
+                At: (long)all[2]!,
+                Node: (int)all[3]!,
+                Status: (int)all[4]!,
+                Number: (int)all[5]!,
+                Failure: (string?)all[6],
+                Text: (string?)all[7]);
+        }
+
+        public HealthStatus Health() =>
+            IsGood ? Enum.Parse<HealthStatus>(Text!, ignoreCase: true) : HealthStatus.Unavailable;
+
+        public ElasticsearchException Error(Uri node)
+        {
+            if (Failure is not null) return new(Kind, node, null, Failure, Text ?? "");
+
+            var body = Encoding.UTF8.GetBytes(Text ?? "");
+            return new ElasticsearchAnswer(Kind, node, (HttpStatusCode)Status, body).Error();
+        }
+    }
+}

@@ -1,0 +1,292 @@
+using Quorum.Certificates;
+using Quorum.Clients.Aws;
+using Quorum.Cluster;
+using Quorum.Cluster.Slots;
+using Quorum.Declarations.Deploying;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Pipeline;
+using Quorum.Rollout;
+using Quorum.Rollout.Reshaping;
+using Quorum.Secrets;
+using Quorum.Settings;
+using Quorum.Smoke;
+using Quorum.Snapshots;
+using Quorum.Status;
+
+namespace Quorum.Roll;
+
+/// <summary>
+/// Brings the slots to a goal while writers and readers work on the cluster. Whatever was acknowledged to them must be
+/// there afterwards. A second run changes nothing, and a run after a killed one continues it.
+/// </summary>
+internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluster)
+{
+    private static readonly ProofOptions Proof = new() { GreenWithin = TimeSpan.FromSeconds(60) };
+
+    private readonly ProofSteps _steps = new(context.Clock);
+    private ClusterStatus? _before;
+    private WriterProof? _proof;
+    private string? _whyUnproven;
+    private string _withoutBalancer = "";
+
+    /// <param name="stage">The name that the outcome gets.</param>
+    /// <exception cref="RollEndedException">The roll was rolled back, halted or superseded.</exception>
+    /// <exception cref="StageException">
+    /// The proof does not hold. <see cref="StageException.Evidence"/> has what is known.
+    /// </exception>
+    public async Task<StageRun<RolledCluster>> RunAsync(
+        string stage, Goal goal, Policy policy, IProgress<StageProgress> progress, CancellationToken cancellation)
+    {
+        var history = new RollHistory(context.Clock, _steps.Watch(progress));
+        var world = World(await cluster.ConnectorAsync(ClusterUse.Deploy, cancellation), history, progress);
+        return await ProveAsync(stage, goal, history, RollAsync, progress, cancellation);
+
+        async Task RollAsync()
+        {
+            var driver = new RollDriver(world, RollPolicies.Behind(cluster.Infra, policy));
+            history.Rolls.Add(await driver.RunAsync(goal, cancellation));
+        }
+    }
+
+    /// <summary>Works like <see cref="RunAsync"/>, but slots may also leave or change their roles.</summary>
+    /// <param name="afterwards">
+    /// More rolls under the same proof. Each goal is asked for when the one before is reached.
+    /// </param>
+    public async Task<StageRun<RolledCluster>> ReshapeAsync(
+        string stage,
+        Shape shape,
+        IAsyncEnumerable<Goal> afterwards,
+        IProgress<StageProgress> progress,
+        CancellationToken cancellation)
+    {
+        var site = cluster.Site;
+        var policy = RollPolicies.Behind(cluster.Infra, RollPolicies.For(context.Settings));
+        var history = new RollHistory(context.Clock, _steps.Watch(progress));
+        var connect = await cluster.ConnectorAsync(ClusterUse.Deploy, cancellation);
+
+        var elasticsearch = site.Elasticsearch(connect, shape);
+        var whole = World(connect, history, progress) with { Elasticsearch = elasticsearch };
+        var world = new ReshapeWorld(WorldFor, new ReshapeAdapter(elasticsearch, site.Ecs))
+        {
+            BeforeFirstStep = cancelled => StartProofAsync(progress, cancelled),
+            Decided = (decision, text) => history.Step(decision.Kind, shape.Goal.NamesOf(decision.Slots), text),
+        };
+        return await ProveAsync(stage, shape.Declared, history, DriveAsync, progress, cancellation);
+
+        // An adapter knows slots by their index, and a roll may leave some of them out.
+        RollWorld WorldFor(Goal goal) => goal.All == shape.Goal.All ? whole : World(connect, history, progress);
+
+        async Task DriveAsync()
+        {
+            var result = await new ReshapeDriver(world, policy).RunAsync(shape, cancellation);
+            history.Add(result);
+            if (result.Pace.IsKnown) await site.Store.NoteDrainPaceAsync(result.Pace, cancellation);
+            if (result.End != RollEnd.Completed) return;
+
+            await foreach (var goal in afterwards)
+            {
+                history.Rolls.Add(await new RollDriver(WorldFor(goal), policy).RunAsync(goal, cancellation));
+                if (history.Rolls[^1].End != RollEnd.Completed) break;
+            }
+        }
+    }
+
+    private RollWorld World(
+        Func<IReadOnlyList<Uri>, ElasticsearchClient> connect, RollHistory history, IProgress<StageProgress> progress)
+    {
+        var site = cluster.Site;
+        var owner = context.Lock.Lent;
+        var elasticsearch = site.Elasticsearch(connect);
+
+        // The clock seeds the pauses between two looks, so that a run in virtual time can be repeated.
+        var jitter = new Random(context.Clock.Now.GetHashCode());
+        var ecs = new ExpiryGuard(site.Ecs, cluster.Renewal(progress), context.Clock);
+        return new(ecs, elasticsearch, site.Store, context.Clock, jitter.NextDouble, history.Journal, owner)
+        {
+            BeforeFirstSet = async (next, cancelled) =>
+            {
+                await ecs.FreshenAsync(cancelled);
+
+                var pull = new ImagePull(context.Aws.Ecs, context.Settings.EcsClusterName, context.Clock);
+                await Task.WhenAll(pull.RunAsync(next, progress, cancelled), StartProofAsync(progress, cancelled));
+            },
+            Instances = new SilentInstances(context).After(cluster.Spot.Before(site.Instances)),
+        };
+    }
+
+    private async Task<StageRun<RolledCluster>> ProveAsync(
+        string stage,
+        Goal goal,
+        RollHistory history,
+        Func<Task> drive,
+        IProgress<StageProgress> progress,
+        CancellationToken cancellation)
+    {
+        RollReport? report = null;
+        ProofResult? proved = null;
+        try
+        {
+            await cluster.InterruptedReplacement.FinishAsync(cancellation);
+            await drive();
+
+            var instances = new SlotsWithoutInstance(context, cluster.Infra);
+            report = history.Report();
+            if (report is not null) context.Artifacts.WriteText("roll.json", report.ToJson() + "\n");
+
+            RequireInTime(history);
+            if (report is null || history.Halt is not null) throw await instances.ExplainAsync(history.Halt!, cancellation);
+
+            var end = history.Rolls[^1].End;
+            if (end == RollEnd.Halted) throw await HaltAsync(report, history, cancellation);
+            if (end != RollEnd.Completed) throw new RollEndedException(report);
+
+            if (_proof is not null)
+            {
+                progress.Report(new("write proof", "reading every acknowledged document from every copy"));
+                proved = await _proof.FinishAsync(cancellation);
+                RequireHolds(proved);
+            }
+
+            var outcome = WithProof(history.Outcome(stage, goal, report), proved);
+            if (report.Touched.Count > 0 || history.Rolls[^1].Policy.TakesBack)
+            {
+                var snapshots = await cluster.SnapshotsAsync(ClusterUse.Deploy, cancellation);
+                outcome = await new CutSnapshot(snapshots).ReplaceAsync(outcome, progress, cancellation);
+            }
+
+            // Without a master before, the nodes have started at once.
+            if (_before?.Master is null or "") outcome = await new SynonymReload(cluster).AddToAsync(outcome, cancellation);
+
+            return new(outcome, new(report, _before, proved));
+        }
+        catch (StageException ended)
+        {
+            if (_proof is not null && proved is null)
+            {
+                proved = await _proof.StopAsync();
+                progress.Report(new("write proof", $"seen until the roll ended: {proved.Seen}"));
+            }
+
+            ended.Evidence = new RolledCluster((ended as RollEndedException)?.Report ?? report, _before, proved);
+            throw;
+        }
+        finally
+        {
+            if (_proof is not null) await _proof.DisposeAsync();
+        }
+    }
+
+    private static void RequireInTime(RollHistory history)
+    {
+        if (RunEnd.Current is not { } end) return;
+
+        var late = history.OutOfTime;
+        end.HasProgressed |= history.HasChangedSlots || late is { HasProgressed: true };
+        if (late is not null) throw end.Stop(late.Text).AsFailure();
+    }
+
+    /// <summary>A problem that no other run cures says better than the roll what to do.</summary>
+    private async Task<RollEndedException> HaltAsync(RollReport halted, RollHistory history, CancellationToken cancellation)
+    {
+        var problem = await cluster.Status.LastingProblemAsync(cancellation);
+        var report = problem is null
+            ? await new SlotsWithoutInstance(context, cluster.Infra).ExplainAsync(halted, cancellation)
+            : halted with { Reason = $"{halted.Reason}. The cause: {problem}", WayOut = $"{problem.Remedy}" };
+
+        // A slot fails on a damaged volume with any revision, so the roll has turned back for nothing.
+        return new(report) { IsHeldBySlot = history.IsHeldBySlot || problem?.Name == SlotLinks.VolumeDamaged };
+    }
+
+    private static void RequireHolds(ProofResult proved)
+    {
+        if (proved.Proved) return;
+
+        throw new StageException(
+            $"The roll ended, but its write proof does not hold: {proved}",
+            $"the proof's indices are kept: compare their copies before you do anything else, then {Advice.Status}");
+    }
+
+    private StageOutcome WithProof(StageOutcome outcome, ProofResult? proved)
+    {
+        if (proved is not null)
+        {
+            var summary = $"{outcome.Summary}: {proved.Seen}{_withoutBalancer}; "
+                + $"{proved.Acknowledged} acknowledged writes meanwhile, none lost";
+            return outcome.With("Write proof", $"{proved}") with { Summary = summary };
+        }
+
+        if (_whyUnproven is null) return outcome;
+
+        var unproven = $"{outcome.Summary}; WITHOUT A WRITE PROOF: {_whyUnproven}";
+        return outcome.With("Write proof", $"none: {_whyUnproven}") with { Summary = unproven };
+    }
+
+    /// <summary>Starts the proof. If it is off or refused, the roll goes on, and its outcome says why.</summary>
+    /// <exception cref="TransientPortException">Trying again may help.</exception>
+    private async Task StartProofAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
+    {
+        if (_proof is not null) return;
+
+        _before = await cluster.Status.ReadOrNullAsync(cancellation);
+        if (!(context.Settings.WriteProof ?? context.Settings.WriteProbe))
+        {
+            _whyUnproven = WhyTurnedOff();
+            return;
+        }
+
+        var options = Proof with
+        {
+            Leaving = LeavingSlots.Names(cluster.Infra),
+            Outages = cluster.Connections.Outages,
+        };
+        try
+        {
+            _proof = await AwsFailures.Classify(
+                "write proof", () => StartWritersAsync(options, cancellation), cancellation);
+            _whyUnproven = null;
+        }
+        catch (ElasticsearchException passing) when (passing.IsTemporary)
+        {
+            throw new TransientPortException($"write proof: {passing.Message}", passing);
+        }
+        catch (Exception refused) when (refused is StageException or ElasticsearchException)
+        {
+            _whyUnproven = refused.Message;
+            progress.Report(new("write proof", "none", Detail: refused.Message));
+        }
+    }
+
+    private string WhyTurnedOff()
+    {
+        if (context.Settings.WriteProof is false) return "WriteProof is false";
+
+        var file = ParameterFile.For(context.Settings.Profile);
+        return $"WriteProbe is false; to get the proof, add \"WriteProof\": \"true\" to {file}";
+    }
+
+    private async Task<WriterProof> StartWritersAsync(ProofOptions options, CancellationToken cancellation)
+    {
+        var login = await cluster.LoginAsync(ClusterUse.Deploy, cancellation);
+        var nodes = await cluster.NodesAsync(cancellation);
+
+        // The proof gets its own route, so that it does not keep the roll's requests waiting.
+        var client = cluster.Connections.Client(login, nodes, ClusterConnections.Route.Own);
+        var endpoint = await EndpointAsync(cancellation);
+        return await WriterProof.StartAsync(client, options, context.Clock, cancellation, _steps, endpoint);
+    }
+
+    /// <summary>
+    /// Returns the proof's client of the load balancer. Returns null when there is no load balancer, or when it does
+    /// not answer even before the roll.
+    /// </summary>
+    private async Task<ElasticsearchClient?> EndpointAsync(CancellationToken cancellation)
+    {
+        var endpoint = await cluster.EndpointClientAsync(cancellation);
+        if (endpoint is null) return null;
+
+        var why = await endpoint.WhyAwayAsync(cancellation);
+        _withoutBalancer = why is null ? "" : $", nothing sent through the load balancer: {why}";
+        return why is null ? endpoint : null;
+    }
+}

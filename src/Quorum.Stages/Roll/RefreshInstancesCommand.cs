@@ -1,0 +1,126 @@
+using Quorum.Certificates;
+using Quorum.Clients.Aws;
+using Quorum.Cluster;
+using Quorum.Cluster.Expiry;
+using Quorum.Cluster.Slots;
+using Quorum.Foundation;
+using Quorum.Pipeline;
+using Quorum.Rollout;
+using Quorum.Running;
+using Quorum.Secrets;
+using Quorum.Status;
+
+namespace Quorum.Roll;
+
+/// <summary>
+/// Replaces each instance that is older than its launch template, or for which EC2 has scheduled an event. It has the
+/// order, the rules and the write proof of a roll, and the revisions stay.
+/// </summary>
+/// <param name="SlotToRefresh">Replaces these slots' instances, even if nothing is wrong with them, and no other.</param>
+internal sealed record RefreshInstancesCommand(string? SlotToRefresh = null) : Command
+{
+    public override Effect Effect => Effect.ChangesCluster;
+
+    public override async Task<StageOutcome> RunAsync(CommandRun run)
+    {
+        var cluster = await run.ClusterAsync();
+        await LossAdvice.RequireNoneOfPresentRevisionsAsync(run.Context, run.Cancellation);
+        await cluster.Renewal(run.Progress).RequireNoneExpiredAsync(run.Cancellation);
+        var chosen = await ChooseAsync(run, cluster);
+
+        var roll = new ProvedRoll(run.Context, cluster);
+        var policies = RollPolicies.For(run.Settings);
+        var (outcome, rolled) = await roll.RunAsync(Name, chosen.Goal, policies, run.Progress, run.Cancellation);
+        run.Results.Keep(rolled);
+
+        // The bastion comes last, because the roll asks the cluster through it.
+        if (chosen.Bastion is { } bastion)
+        {
+            await new BastionRefresh(run, cluster).ReplaceAsync(bastion);
+            var slots = outcome.Result == StageResult.Changed ? $"{outcome.Summary}; " : "";
+            outcome = outcome with { Result = StageResult.Changed, Summary = $"{slots}replaced the bastion" };
+        }
+
+        outcome = chosen.Warn(outcome);
+        var larger = await cluster.Site.WithSpareMemoryAsync(run.Cancellation);
+        if (larger.Count == 0) return outcome;
+
+        Remedy remedy = $"{Advice.Deploy} gives {Words.List(larger)} the memory of the larger instances";
+        return outcome with { Next = remedy };
+    }
+
+    public override async Task<StageOutcome> PreviewAsync(CommandRun run)
+    {
+        var cluster = await run.ClusterAsync();
+        var chosen = await ChooseAsync(run, cluster);
+        var seen = await cluster.ObserveAsync(chosen.Goal, ClusterUse.Deploy, run.Cancellation);
+
+        var plan = RefreshPlan.Of(seen, chosen.Goal, RollPolicies.For(run.Settings));
+        var text = $"{plan}".TrimEnd();
+        if (chosen.Bastion is not null)
+        {
+            var slots = plan.Roll.NothingToDo ? "" : $"{text}\n";
+            return chosen.Warn(StageOutcome.Planned(Name, $"{slots}would replace the bastion, {chosen.Bastion}"));
+        }
+
+        return chosen.Warn(plan.Roll.NothingToDo ? StageOutcome.Unchanged(Name, text) : StageOutcome.Planned(Name, text));
+    }
+
+    private async Task<Choice> ChooseAsync(CommandRun run, ProvisionedCluster cluster)
+    {
+        await new ShapeChange(run.Context, cluster).RequireFinishedAsync(run.Cancellation);
+        var all = await cluster.Site.RefreshGoalAsync(run.Cancellation);
+        if (SlotToRefresh is not null) return new(await OnlyTheSlotsAsync(run, cluster, all));
+
+        // A role from before this call must still be able to bring a new AMI out.
+        (IReadOnlyList<ScheduledEvent> Events, string? WhyUnread) read = await AwsFailures.OrElse(
+            unread => ([], unread.Message),
+            async () => (await ScheduledEvents.ReadAsync(run.Context.Aws.Ec2, all.ClusterName, run.Cancellation), (string?)null));
+
+        var slots = all.Slots.Select(slot => slot with { Unwanted = UnwantedOf(slot) });
+        var bastion = await new BastionRefresh(run, cluster).FindAsync(read.Events);
+        return new(new(all.ClusterName, slots), bastion, read.WhyUnread);
+
+        UnwantedInstance? UnwantedOf(RollSlot slot) =>
+            read.Events.FirstOrDefault(scheduled => scheduled.Slot == slot.Name) is { } found
+                ? new(found.InstanceId, $"has {found.Code} scheduled for {Ending.Day(found.At)}")
+                : null;
+    }
+
+    /// <summary>The instances are noted in the record, so that a resumed run does not replace their successors too.</summary>
+    private async Task<Goal> OnlyTheSlotsAsync(CommandRun run, ProvisionedCluster cluster, Goal all)
+    {
+        var named = NamedSlots.In(all, nameof(SlotToRefresh), SlotToRefresh!);
+        var instances = run.Work.Resumed?.Goal?.Split('+') ?? await InstancesOfAsync(run, cluster, all, named);
+        await run.Work.AimAsync(string.Join('+', instances));
+
+        var unwanted = named.AsEnumerable().Zip(instances).ToDictionary();
+        var slots = all.Slots.Select((slot, index) => unwanted.TryGetValue(index, out var instance)
+            ? slot with { Unwanted = new(instance, "was asked for") }
+            : slot with { Launch = null });
+        return new(all.ClusterName, slots);
+    }
+
+    private static async Task<string[]> InstancesOfAsync(CommandRun run, ProvisionedCluster cluster, Goal all, SlotSet slots)
+    {
+        var seen = await AwsFailures.Explain(
+            "The slots' instances could not be read",
+            "ec2:DescribeInstances",
+            () => cluster.Site.Instances.ReadAsync(all, run.Cancellation).AsTask());
+        var unclear = slots.Where(slot => seen.OnlyOf(slot) is not { From: not null });
+        if (unclear.IsEmpty) return [.. slots.AsEnumerable().Select(slot => seen.OnlyOf(slot)!.Id)];
+
+        throw new StageException(
+            $"Nothing was changed: {all.Slots[unclear.First].Name} does not have exactly one instance that its Auto Scaling group started.",
+            Advice.Status);
+    }
+
+    /// <param name="Bastion">The bastion's instance, when it is to be replaced.</param>
+    /// <param name="WhyEventsAreUnread">Null when EC2 has told its events, or was not asked.</param>
+    private sealed record Choice(Goal Goal, string? Bastion = null, string? WhyEventsAreUnread = null)
+    {
+        public StageOutcome Warn(StageOutcome outcome) => WhyEventsAreUnread is null
+            ? outcome
+            : outcome.With(StageOutcome.Warning, $"EC2's scheduled events could not be checked: {WhyEventsAreUnread}");
+    }
+}

@@ -1,0 +1,51 @@
+using Quorum.Certificates;
+using Quorum.Cluster;
+using Quorum.Cluster.Slots;
+using Quorum.Foundation;
+using Quorum.Pipeline;
+using Quorum.Rollout;
+using Quorum.Running;
+using Quorum.Secrets;
+using Quorum.Status;
+
+namespace Quorum.Roll;
+
+/// <summary>Restarts nodes with what they run. It has the order, the rules and the write proof of a roll.</summary>
+/// <param name="SlotToRestart">Names joined by +. Null restarts all.</param>
+internal sealed record RestartCommand(string? SlotToRestart = null) : Command
+{
+    public override Effect Effect => Effect.ChangesCluster;
+
+    public override async Task<StageOutcome> RunAsync(CommandRun run)
+    {
+        var cluster = await run.ClusterAsync();
+        await LossAdvice.RequireNoneOfPresentRevisionsAsync(run.Context, run.Cancellation);
+        await cluster.Renewal(run.Progress).RequireNoneExpiredAsync(run.Cancellation);
+        var goal = await GoalAsync(run, cluster, register: true);
+
+        // The revision before is the same, so going back to it would only restart the slots again.
+        var policy = RollPolicies.For(run.Settings) with { AutomaticRollback = false };
+        var (outcome, rolled) = await new ProvedRoll(run.Context, cluster).RunAsync(Name, goal, policy, run.Progress, run.Cancellation);
+        run.Results.Keep(rolled);
+        return outcome;
+    }
+
+    public override async Task<StageOutcome> PreviewAsync(CommandRun run)
+    {
+        var cluster = await run.ClusterAsync();
+        var plan = await cluster.PlanAsync(await GoalAsync(run, cluster, register: false), ClusterUse.Deploy, run.Cancellation);
+        return StageOutcome.Planned(Name, $"{plan}".TrimEnd());
+    }
+
+    private async Task<Goal> GoalAsync(CommandRun run, ProvisionedCluster cluster, bool register)
+    {
+        var all = cluster.PresentGoal;
+        var slots = SlotToRestart is null ? all.All : NamedSlots.In(all, nameof(SlotToRestart), SlotToRestart);
+        await new ShapeChange(run.Context, cluster).RequireFinishedAsync(run.Cancellation);
+
+        // A resumed run knows by this time which slots are done.
+        var restart = run.Work.Resumed?.Goal ?? $"{run.Context.Clock.Now.ToUnixTimeMilliseconds()}";
+        await run.Work.AimAsync(restart);
+        return await cluster.Site.RestartGoalAsync(slots, restart, register, run.Cancellation);
+    }
+}

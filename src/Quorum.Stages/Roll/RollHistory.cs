@@ -1,0 +1,150 @@
+using Quorum.Foundation;
+using Quorum.Rollout;
+using Quorum.Rollout.Cases;
+using Quorum.Rollout.Reshaping;
+using Quorum.Status;
+
+namespace Quorum.Roll;
+
+/// <summary>
+/// Collects the rolls of one stage and the reshaping steps between them, and reports them as one roll.
+/// </summary>
+internal sealed class RollHistory(IClock clock, IProgress<StageProgress> progress)
+{
+    private readonly DateTimeOffset _started = clock.Now;
+    private readonly List<JournalEntry> _steps = [];
+    private ReshapeResult? _reshaped;
+
+    public RollJournal Journal { get; } = new(clock, progress);
+
+    public List<RollResult> Rolls { get; } = [];
+
+    /// <summary>Says why the reshaping ended between two rolls. It is null when the reshaping did not.</summary>
+    public StageException? Halt => _reshaped is { Why: [_, ..] why } ? ShapeChange.Refusal(ReshapingEnd, why) : null;
+
+    /// <summary>Says why the run has halted before its job or its credentials end. It is null for any other end.</summary>
+    public Finding? OutOfTime =>
+        (_reshaped?.Why ?? []).Append(Rolls.LastOrDefault()?.Decision.Why).FirstOrDefault(why => why?.Name == TimeLeft.Name);
+
+    /// <summary>The last roll has halted for a slot's machine or disk, and not for what it was to bring.</summary>
+    public bool IsHeldBySlot =>
+        Rolls is [.., { End: RollEnd.Halted, Last.Record.Direction: RollDirection.Forward, Decision.Why.Name: var why }]
+        && (HaltReason.OfAMachine.Contains(why) || why == "disk-low-watermark");
+
+    /// <summary>A slot was restarted, started or stopped for good.</summary>
+    public bool HasChangedSlots =>
+        Journal.Entries.Concat(_steps).Any(entry => entry.Kind is nameof(DecisionKind.Stop) or nameof(DecisionKind.Create));
+
+    private string ReshapingEnd => $"{_reshaped?.End}".ToLowerInvariant();
+
+    private IReadOnlyList<string> Removed => _reshaped?.Removed ?? [];
+
+    public void Add(ReshapeResult result)
+    {
+        _reshaped = result;
+        Rolls.AddRange(result.Rolls);
+    }
+
+    public void Step(ReshapeKind kind, IReadOnlyList<string> slots, string text)
+    {
+        _steps.Add(new(clock.Now, $"{kind}", slots, text));
+        progress.Report(new("reshape", text));
+    }
+
+    /// <returns>Null before the first roll.</returns>
+    public RollReport? Report()
+    {
+        if (Rolls.Count == 0) return null;
+        if (Rolls.Count == 1 && _steps.Count == 0 && Halt is null) return RollReport.Of(Rolls[0], Journal, _started);
+
+        var reports = Rolls.ConvertAll(
+            roll => RollReport.Of(roll with { Took = clock.Now - _started }, Journal, _started));
+        var last = reports[^1];
+        var sets = reports.SelectMany(report => report.Sets).ToList();
+        var outcome = OverallOutcome(last);
+        return last with
+        {
+            Outcome = outcome,
+            Reason = Halt?.Message ?? last.Reason,
+            WayOut = Halt?.WayOut ?? last.WayOut,
+            Sets = sets,
+            Touched = [.. reports.SelectMany(report => report.Touched).Distinct()],
+            Created = [.. reports.SelectMany(report => report.Created)],
+            Slots = [.. last.Slots.ExceptBy(Removed, slot => slot.Name)],
+            Steps = [.. _steps.Concat(last.Steps).OrderBy(step => step.At)],
+            Timeline = last.Timeline with
+            {
+                Outcome = outcome,
+                Reason = Halt?.Message ?? last.Timeline.Reason,
+                Sets = sets.Count,
+                Slots = [.. last.Timeline.Slots.Select(slot => slot with { Removed = StopOf(slot.Name) })],
+            },
+        };
+    }
+
+    /// <summary>Returns the outcome of a stage that has completed.</summary>
+    public StageOutcome Outcome(string stage, Goal goal, RollReport report)
+    {
+        var facts = Facts(goal, report);
+        var changes = DescribeChanges(report);
+        if (changes.Length > 0)
+        {
+            var prefix = Rolls.Exists(roll => roll.Goal.Refreshes) ? "instances replaced: " : "";
+            return StageOutcome.Changed(stage, prefix + changes, facts);
+        }
+
+        if (_steps.Exists(ClearsReshaping))
+            return StageOutcome.Changed(stage, "cleared what an interrupted reshaping had left", facts);
+
+        if (Journal.Entries.Any(entry => entry.Kind == nameof(DecisionKind.Unsuppress)))
+            return StageOutcome.Changed(stage, "cleared what an interrupted roll had left", facts);
+
+        var summary = goal.Refreshes
+            ? "every instance already has its launch template's newest version"
+            : "every slot already runs its revision";
+        return StageOutcome.Unchanged(stage, summary, facts);
+    }
+
+    private static bool ClearsReshaping(JournalEntry step) =>
+        step.Kind is nameof(ReshapeKind.EndDrain) or nameof(ReshapeKind.ClearVotingExclusions);
+
+    /// <summary>A reshaping stops only slots that leave.</summary>
+    private DateTimeOffset? StopOf(string slot) =>
+        _steps.Find(step => step.Kind == nameof(ReshapeKind.Stop) && step.Slots.Contains(slot))?.At;
+
+    private string OverallOutcome(RollReport last)
+    {
+        if (Halt is not null) return ReshapingEnd;
+
+        return Rolls[^1].End == RollEnd.Completed ? "completed" : last.Outcome;
+    }
+
+    private (string Name, string Value)[] Facts(Goal goal, RollReport report)
+    {
+        (string Name, string Value)[] facts =
+        [
+            ("Slots", $"{goal.Slots.Length} in {goal.Zones.Length} zones"),
+            ("Version", $"{goal.Slots[0].Version}"),
+            ("Created", string.Join(", ", report.Created)),
+            ("Sets", string.Join(" → ", report.Sets.Select(set => string.Join(" ", set)))),
+            ("Removed", string.Join(", ", Removed)),
+            ("Rules off", string.Join(", ", report.Overrides)),
+        ];
+        return Array.FindAll(facts, fact => fact.Value.Length > 0);
+    }
+
+    private string DescribeChanges(RollReport report)
+    {
+        var onlyStarted = report.Touched.Count + Removed.Count == 0;
+        (int Slots, string What)[] changes =
+        [
+            (report.Created.Count, onlyStarted ? "started, the cluster is green" : "started"),
+            (report.Touched.Count, $"rolled in {Words.Count(report.Sets.Count, "set")}"),
+            (Removed.Count, "drained and removed"),
+        ];
+        var phrases = changes
+            .Where(change => change.Slots > 0)
+            .Select(change => $"{Words.Count(change.Slots, "slot")} {change.What}");
+        return Words.List(phrases);
+    }
+}

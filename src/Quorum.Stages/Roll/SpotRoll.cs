@@ -1,0 +1,47 @@
+using Quorum.Cluster;
+using Quorum.Cluster.Slots;
+using Quorum.Foundation;
+using Quorum.Pipeline;
+using Quorum.Rollout;
+using Quorum.Running;
+
+namespace Quorum.Roll;
+
+/// <summary>Replaces the instances of slots on Spot, with the rules and the write proof of a roll. The revisions stay.</summary>
+internal sealed class SpotRoll(CommandRun run, ProvisionedCluster cluster)
+{
+    public const string Reason = "to move from Spot to On-Demand";
+
+    public async Task<StageRun<RolledCluster>> RunAsync(string stage, IReadOnlyList<SpotSlot> slots)
+    {
+        var names = Words.List(slots.Select(slot => slot.Name));
+        run.Progress.Report(new("instances", $"restarting {names} {Reason}"));
+        var store = cluster.Site.Store;
+        var lastRoll = await store.ReadRecordAsync(cluster.PresentGoal, run.Cancellation);
+
+        var roll = new ProvedRoll(run.Context, cluster);
+        var moved = await roll.RunAsync(stage, await GoalAsync(slots), RollPolicies.For(run.Settings), run.Progress, run.Cancellation);
+
+        // Rollback takes back the roll on record, and this one has changed no revision.
+        if (lastRoll is { End: RollEnd.Completed }) await store.WriteRecordAsync(cluster.PresentGoal, lastRoll, run.Cancellation);
+
+        // The stack still has the former purchase option. RollService alone must not apply the checkout's infrastructure.
+        if (run.Results.Infra is not null)
+        {
+            var update = new StackUpdate(run.Context, run.Progress);
+            await update.RunAsync(new SlotGuard(run.Context), new LeavingSlots(run.Context).KeepAsync, run.Cancellation);
+        }
+
+        return moved;
+    }
+
+    private async Task<Goal> GoalAsync(IReadOnlyList<SpotSlot> slots)
+    {
+        var unwanted = slots.ToDictionary(slot => slot.Name, slot => new UnwantedInstance(slot.Instances[0].InstanceId, "is on Spot"));
+        var all = await cluster.Site.RefreshGoalAsync(run.Cancellation);
+        var chosen = all.Slots.Select(slot => unwanted.TryGetValue(slot.Name, out var instance)
+            ? slot with { Unwanted = instance }
+            : slot with { Launch = null });
+        return new(all.ClusterName, chosen);
+    }
+}

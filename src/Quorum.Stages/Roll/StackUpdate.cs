@@ -1,0 +1,140 @@
+using Pulumi.Automation;
+using Quorum.Clients.Changes;
+using Quorum.Cluster;
+using Quorum.Cluster.Deployments;
+using Quorum.Foundation;
+using Quorum.Infra.Kibana;
+using Quorum.Kibana;
+using Quorum.Pipeline;
+using Quorum.Provisioning;
+using Quorum.Settings;
+using Quorum.Stack;
+using Quorum.Stack.Company;
+using Quorum.Stack.Engines;
+using Quorum.Stack.Graph;
+using Quorum.Verification;
+
+namespace Quorum.Roll;
+
+/// <summary>Applies <c>infra/</c> behind its guards. The caller holds the cluster's lock.</summary>
+internal sealed class StackUpdate(StageContext context, IProgress<StageProgress> progress)
+{
+    /// <summary>The update brings this checkout's settings, and is not a step that follows from an earlier one.</summary>
+    public bool IsOfADeployment { get; init; }
+
+    public async Task<ProvisionResult> RunAsync(SlotGuard guard, StackKeeping keep, CancellationToken cancellation)
+    {
+        var settings = await context.StackSettingsAsync(cancellation);
+        var held = new HeldVolumes(context);
+        var stage = context.Provisioning(CheckOf(guard), held.After(keep), BeforeUpdateAsync);
+
+        context.IsUpdatingTheStack = true;
+        try
+        {
+            var result = await UpdateAsync();
+            if (result.Changes.Count > 0) await context.Aws.Changes.AnnounceAsync(Change.Lasts);
+            return result with { Outcome = held.Warn(result.Outcome) };
+        }
+        finally
+        {
+            context.IsUpdatingTheStack = false;
+        }
+
+        async Task<ProvisionResult> UpdateAsync()
+        {
+            try
+            {
+                return await stage.RunAsync(settings, progress, cancellation);
+            }
+            catch (StackException failure) when (held.TryAdd(failure))
+            {
+                progress.Report(new(settings.Profile, "going on without the volumes that EBS refuses to change"));
+                return await UpdateAsync();
+            }
+        }
+    }
+
+    /// <summary>Returns what an update would change, and changes nothing.</summary>
+    public async Task<StageRun<IReadOnlyList<InfraChange>>> PreviewAsync(CancellationToken cancellation)
+    {
+        var plan = await PlanAsync(cancellation);
+        (string, string)[] warnings = [.. plan.Warnings.Select(warning => (StageOutcome.Warning, warning))];
+        return plan.IsEmpty
+            ? new(StageOutcome.Unchanged(ProvisionStage.Name, "nothing to change", warnings), [])
+            : new(StageOutcome.Planned(ProvisionStage.Name, Describe(plan), warnings), plan.Changes);
+    }
+
+    public static string Describe(StackPlan plan)
+    {
+        var kinds = plan.Changes.GroupBy(change => change.Change).Select(group => $"{group.Key} {group.Count()}");
+        return plan.Changes.Count == 0 ? "would save new outputs or protections" : $"would {Words.List(kinds)} of the resources";
+    }
+
+    /// <exception cref="StageException">A guard would stop the update.</exception>
+    public async Task<StackPlan> PlanAsync(CancellationToken cancellation)
+    {
+        await context.CheckAccountOnAwsAsync(progress, cancellation);
+
+        var settings = await context.StackSettingsAsync(cancellation);
+        var leaving = new LeavingSlots(context);
+        var stage = context.Provisioning(CheckOf(new(context)), leaving.CheckAndKeepAsync);
+        if (await context.IsLocalCloudDownAsync(cancellation))
+        {
+            stage = context.Provisioning(keep: leaving.KeepUnaskedAsync);
+            settings = settings with { Provision = settings.Provision with { Refresh = false } };
+        }
+
+        return await stage.PlanAsync(settings, progress, cancellation);
+    }
+
+    private PlanCheck CheckOf(SlotGuard guard) => async (plan, cancellation) =>
+    {
+        await guard.RequireAsync(plan, cancellation);
+
+        // The local profile has an account to itself, so it needs no check of the quota.
+        if (context.Settings.Cloud != CloudKind.Aws) return;
+
+        var needed = plan.Count(step => step is { Operation: OperationType.Create, Type: AddressQuota.Type });
+        await new AddressQuota(context.Aws.Ec2, context.Settings.Region).RequireAsync(needed, progress, cancellation);
+    };
+
+    /// <summary>
+    /// New tags change the snapshot bucket, which even a destroyed cluster has. This comes before the update, so that
+    /// the run after an interrupted one still sees that change.
+    /// </summary>
+    private async Task RetagAsync(IReadOnlyCollection<PlannedStep> plan, CancellationToken cancellation)
+    {
+        var changesTheBucket = plan.Any(step => step is { Operation: OperationType.Update, Type: AwsTypes.Bucket });
+        if (!changesTheBucket || context.Settings.Infra.Tags.Count == 0) return;
+
+        var count = await new Retagging(context.Aws, context.Settings, cancellation).RunAsync();
+        progress.Report(new("tags", "set", Detail: $"on {Words.Count(count, "resource")} outside the stack"));
+    }
+
+    private async Task BeforeUpdateAsync(IReadOnlyCollection<PlannedStep> plan, CancellationToken cancellation)
+    {
+        // The engine uses no client of ours. It may still meet a lock, so nothing lasts yet.
+        await context.Aws.Changes.AnnounceAsync(Change.Prepares);
+        if (IsOfADeployment) await context.Deployed.NoteStackAsync(isDone: false, cancellation);
+        await RetagAsync(plan, cancellation);
+
+        var service = new KibanaService(context.Aws.Ecs, context.Settings.EcsClusterName, context.Clock);
+        if (plan.Any(step => step is { Operation: OperationType.Delete or OperationType.Replace, Name: "sg-kibana" }))
+        {
+            progress.Report(new("kibana", "stopping"));
+            await service.DeleteAsync(cancellation);
+        }
+        else if (plan.Any(step => step is { Operation: OperationType.Delete or OperationType.Replace, Name: KibanaBalancer.TargetsName }))
+        {
+            progress.Report(new("kibana", "leaving its load balancer"));
+            await service.LeaveAsync(KibanaBalancer.AwsName(context.Settings.Infra), cancellation);
+        }
+
+        if (context.Settings.Infra.Kibana && plan.Any(step => step is { Operation: OperationType.Delete, Type: AwsTypes.Subnet }))
+        {
+            // The update that added the new zone has put Kibana's new subnets into the outputs.
+            var present = await context.Provisioning().FindOutputsAsync(context.Settings, cancellation);
+            if (present?.Kibana is { } place) await service.MoveAsync(place, cancellation);
+        }
+    }
+}

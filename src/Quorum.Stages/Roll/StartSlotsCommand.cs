@@ -1,0 +1,45 @@
+using Quorum.Cluster;
+using Quorum.Cluster.Slots;
+using Quorum.Declarations.Deploying;
+using Quorum.Foundation;
+using Quorum.Running;
+
+namespace Quorum.Roll;
+
+/// <summary>
+/// Starts each stopped slot with the revision that its service has. It applies nothing of the checkout, and leaves the
+/// last roll's record alone. It needs only ECS, so it also works while the cluster has no master or has lost a shard.
+/// </summary>
+internal sealed record StartSlotsCommand : Command
+{
+    private const string NoneStopped = "no slot is stopped";
+
+    public override Effect Effect => Effect.ChangesCluster;
+
+    /// <summary>ECS keeps trying to start a slot that has failed, and Status says why it fails.</summary>
+    public override Task<bool> LeavesWorkAsync(CommandRun run, Exception failure) => Task.FromResult(false);
+
+    public override async Task<StageOutcome> RunAsync(CommandRun run)
+    {
+        var cluster = await run.ClusterAsync();
+        var slots = new SlotPower(run, cluster);
+        var stopped = await slots.StoppedAsync();
+        await slots.StartAsync(stopped);
+
+        var outcome = stopped.IsEmpty
+            ? StageOutcome.Unchanged(Name, NoneStopped)
+            : StageOutcome.Changed(Name, $"started {cluster.PresentGoal.Names(stopped)} with what is deployed");
+        var hasStarted = !stopped.IsEmpty || run.Work.Resumed is not null;
+        if (hasStarted) outcome = await new SynonymReload(cluster).AddToAsync(outcome, run.Cancellation);
+        return outcome.Advising(Advice.Status);
+    }
+
+    public override async Task<StageOutcome> PreviewAsync(CommandRun run)
+    {
+        var cluster = await run.ClusterAsync();
+        var stopped = await new SlotPower(run, cluster).StoppedAsync();
+        return stopped.IsEmpty
+            ? StageOutcome.Unchanged(Name, NoneStopped)
+            : StageOutcome.Planned(Name, $"would start {cluster.PresentGoal.Names(stopped)} with what is deployed");
+    }
+}

@@ -1,0 +1,98 @@
+using Amazon.ECS;
+using Amazon.ECS.Model;
+using Quorum.Aws;
+using Quorum.Foundation;
+using Quorum.Infra;
+using Task = System.Threading.Tasks.Task;
+
+namespace Quorum.Roll;
+
+/// <summary>Empties a stopped slot's data volume with a task on its instance.</summary>
+internal sealed class VolumeWipe(IAmazonECS ecs, string cluster, IClock clock)
+{
+    /// <summary>
+    /// Empties the data folder. The task definition outlives this run, so the script refuses to run after its deadline,
+    /// on another slot's volume, or beside a running node. Its arguments are the data folder, the slot and the
+    /// deadline.
+    /// </summary>
+    internal const string Script = """
+        set -eu
+        cd "$1"
+        [ ! -s .quorum-slot ] || [ "$(cat .quorum-slot)" = "$2" ]
+        [ "$(date +%s)" -lt "$3" ]
+        if command -v flock >/dev/null; then exec 9>>.quorum-lock; flock --nonblock 9; fi
+        shopt -s dotglob nullglob
+        for entry in *; do
+          case "$entry" in lost+found | .quorum-slot | .quorum-lock) ;; *) rm -rf -- "$entry" ;; esac
+        done
+        """;
+
+    private const string Name = "quorum-wipe";
+    private const int MemoryMiB = 16;
+
+    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(10);
+
+    private readonly EcsClusterReader _cluster = new(ecs, cluster);
+
+    /// <summary>True while a task of an earlier run, or an image pull, has not ended.</summary>
+    public async Task<bool> IsUnderWayAsync(string clusterName, CancellationToken cancellation)
+    {
+        var tasks = await _cluster.TasksAsync([DesiredStatus.RUNNING], cancellation);
+        return tasks.Any(task => task.TaskDefinitionArn.Contains($"/{Family(clusterName)}:", StringComparison.Ordinal));
+    }
+
+    /// <param name="instance">EC2 id of the slot's instance.</param>
+    /// <param name="revision">A task definition of the slot. Its image runs the script.</param>
+    /// <exception cref="StageException">The volume may not be empty.</exception>
+    public async Task RunAsync(
+        string clusterName, string slot, string instance, string revision, CancellationToken cancellation)
+    {
+        var own = await _cluster.DefinitionAsync(revision, cancellation);
+        if (own is null) throw Failed($"{revision} does not exist any more");
+
+        var wanted = WipeDefinition(clusterName, slot, own);
+        var wipe = await new TaskDefinitions(ecs, _cluster).RegisterAsync(wanted, cancellation);
+
+        var instances = await _cluster.InstancesAsync(cancellation);
+        var targets = instances
+            .Where(each => each.Ec2InstanceId == instance && each.Status == "ACTIVE")
+            .Select(each => each.ContainerInstanceArn);
+        var tasks = new InstanceTasks(ecs, cluster, clock) { What = $"the volume of {slot} to be emptied" };
+        var ends = await tasks.RunAsync(wipe, targets, Limit, cancellation);
+
+        if (ends is not [var end]) throw Failed($"{instance} is gone");
+        if (end.End != InstanceTaskEnd.Done) throw Failed(end.Reason);
+
+        StageException Failed(string why) => new(
+            $"The volume of {slot} could not be emptied: {why}. The slot stays stopped.",
+            $"check that {instance} has the slot's own volume and that no container uses it, then {Advice.Again}");
+    }
+
+    private RegisterTaskDefinitionRequest WipeDefinition(string clusterName, string slot, TaskDefinition own)
+    {
+        var deadline = (clock.Now + Limit).ToUnixTimeSeconds();
+        return new()
+        {
+            Family = Family(clusterName),
+            ExecutionRoleArn = own.ExecutionRoleArn,
+            NetworkMode = NetworkMode.Host,
+            RequiresCompatibilities = [Compatibility.EC2.Value],
+            Volumes = [new() { Name = Name, Host = new() { SourcePath = TaskDefinitionSpec.HostDataPath } }],
+            ContainerDefinitions =
+            [
+                new()
+                {
+                    Name = Name,
+                    Image = TaskDefinitionSpec.ContainerOf(own)!.Image,
+                    MemoryReservation = MemoryMiB,
+                    EntryPoint = ["/bin/bash", "-c", Script.ReplaceLineEndings("\n"), Name],
+                    Command = [TaskDefinitionSpec.ContainerDataPath, slot, $"{deadline}"],
+                    MountPoints = [new() { SourceVolume = Name, ContainerPath = TaskDefinitionSpec.ContainerDataPath }],
+                },
+            ],
+        };
+    }
+
+    // The wipe shares the image pull's family, because the deploy role may start no other outside a service.
+    private static string Family(string clusterName) => TaskDefinitionSpec.Family(clusterName, SlotSpec.ImagePull);
+}

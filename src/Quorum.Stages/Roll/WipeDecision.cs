@@ -1,0 +1,76 @@
+using Quorum.Foundation;
+using Quorum.Rollout;
+using Quorum.Snapshots;
+
+namespace Quorum.Roll;
+
+/// <summary>Decides whether a slot's volume may be emptied, and what the slot runs afterwards.</summary>
+internal sealed record WipeDecision(Goal Present, int Slot)
+{
+    /// <param name="follows">The cluster whose master the slot's own node says it follows; null for none.</param>
+    /// <exception cref="StageException">The volume must not be emptied.</exception>
+    public void RequireSafe(Observation seen, string? follows)
+    {
+        RequireNoMember(seen, follows);
+        if (WhyItsDataMayBeNeeded(seen) is { } why)
+        {
+            Remedy bringBack = $"bring it back on its data with {Advice.Deploy}\nor give those indices up: {Advice.Docs("red")}";
+            throw Refused(why, IsOurCluster(seen) ? bringBack : ShowSlots);
+        }
+
+        if (seen.Ecs.Slots[Slot] is not { Exists: true, ReadyInstance: not null })
+            throw Refused("it has no service, or not exactly one instance that is ready", ShowSlots);
+    }
+
+    /// <inheritdoc cref="RequireSafe"/>
+    public void RequireNoMember(Observation seen, string? follows)
+    {
+        var isListed = IsOurCluster(seen) && seen.Cluster.Joined.Contains(Slot);
+        if (isListed || (follows is not null && follows == seen.Bootstrapped))
+            throw Refused("it is a working member of the cluster", ShowSlots);
+    }
+
+    public bool IsAllDataElsewhere(Observation seen) => WhyItsDataMayBeNeeded(seen) is null;
+
+    /// <returns>Null when every shard has a started copy elsewhere.</returns>
+    public string? WhyItsDataMayBeNeeded(Observation seen)
+    {
+        var cluster = seen.Cluster;
+        if (cluster.Unread is not null) return $"it may hold a shard's only copy, and the cluster cannot tell: {cluster.Unread}";
+        if (!IsOurCluster(seen)) return "the nodes that answer are not of the deployed cluster";
+
+        var onlyHere = cluster.Shards.Where(shard => !shard.IsMounted && !shard.HasStartedOutside(SlotSet.Of(Slot))).ToList();
+        return onlyHere.Count == 0 ? null : $"it may hold the only copy of {RestoreSelection.Listed(onlyHere.Select(shard => $"{shard}"))}";
+    }
+
+    private static Remedy ShowSlots => $"{Advice.Status} shows the slots";
+
+    private static bool IsOurCluster(Observation seen) => seen.Cluster.Unread is null && seen.Cluster.ClusterUuid == seen.Bootstrapped;
+
+    /// <summary>
+    /// Returns the goal after the wipe. The slot gets what it ran before an unfinished roll, unless a node is newer
+    /// than that, because shard copies never move to an older version.
+    /// </summary>
+    public Goal GoalOf(Observation seen, RollRecord? record)
+    {
+        var next = NextRevision(seen, record);
+        var slots = Present.Slots.Select((slot, index) => index == Slot
+            ? slot with { Target = next.TaskDefinition, Version = next.Version }
+            : slot with { Version = seen.Ecs.Slots[index].Version });
+
+        // Slots that have no service yet are left out, because Deploy starts them.
+        return new Goal(Present.ClusterName, slots.Where((_, index) => seen.Ecs.Slots[index].Exists));
+    }
+
+    public StageException Refused(string why, Remedy remedy) =>
+        new($"{Present.Slots[Slot].Name} was not wiped: {why}.", remedy);
+
+    private PreviousRevision NextRevision(Observation seen, RollRecord? record)
+    {
+        var beforeRoll = record is { End: not RollEnd.Completed } ? record.PreviousOf(Slot) : null;
+        if (beforeRoll is { } before && !seen.Cluster.Nodes.Any(node => node?.Version > before.Version)) return before;
+
+        var service = seen.Ecs.Slots[Slot];
+        return new PreviousRevision(service.TaskDefinition!, service.Version);
+    }
+}

@@ -1,0 +1,185 @@
+using Quorum.Clients.Aws;
+using Quorum.Cluster;
+using Quorum.Foundation;
+using Quorum.Pipeline;
+using Quorum.Rollout;
+using Quorum.Running;
+using Quorum.Secrets;
+
+namespace Quorum.Roll;
+
+/// <summary>
+/// Empties the volume of a slot that cannot join, and starts it as a new node, which gets its copies from the others.
+/// It refuses unless every shard has a started copy elsewhere. No option overrides that.
+/// </summary>
+/// <param name="NewVolume">Gives the slot another volume instead, and keeps this one as it is.</param>
+/// <param name="Confirm">The cluster's name. It allows another volume although this one may have a shard's only copy.</param>
+internal sealed record WipeSlotCommand(string? SlotToWipe, bool NewVolume = false, string? Confirm = null) : Command
+{
+    /// <summary>This goal is recorded once the volume is empty.</summary>
+    private const string Emptied = "emptied";
+
+    private const string Rights = "ecs:UpdateService, ecs:RegisterTaskDefinition, ecs:StartTask, ssm:PutParameter";
+
+    public override Effect Effect => Effect.ChangesCluster;
+
+    public override bool StopsNodes => true;
+
+    public override string Example => "--slot-to-wipe es-a1";
+
+    // The name itself is checked later. Only the stack knows all names, because it also has the slots that are leaving.
+    public override void Check()
+    {
+        if (SlotToWipe is null)
+            throw new InputException([new(nameof(SlotToWipe), "", "expected a slot's name, e.g. es-a1")]);
+    }
+
+    public override async Task<StageOutcome> RunAsync(CommandRun run)
+    {
+        var cluster = await run.ClusterAsync();
+        if (run.Work.Resumed is not null && cluster.PresentGoal.IndexOf(SlotToWipe!) < 0)
+            return StageOutcome.Unchanged(Name, $"{SlotToWipe} has been removed since the interrupted run");
+
+        if (NewVolume) return await Replacement(run, cluster).RunAsync(Name);
+
+        var (goal, isEmptied) = await AwsFailures.Explain(
+            $"{SlotToWipe} could not be wiped", Rights, () => WipeAsync(run, cluster));
+
+        var policy = RollPolicies.For(run.Settings) with { AutomaticRollback = false };
+        var roll = new ProvedRoll(run.Context, cluster);
+        var (outcome, rolled) = await roll.RunAsync(Name, goal, policy, run.Progress, run.Cancellation);
+        run.Results.Keep(rolled);
+
+        var version = $"{SlotIn(goal).Version}";
+        var configured = run.Settings.ElasticsearchVersion;
+        Remedy remedy = $"{Advice.Deploy} continues a roll that has halted";
+        if (version != configured)
+            remedy = $"the next Deploy tries {configured} again: fix the cause, or configure {version}";
+
+        var summary = isEmptied
+            ? $"{SlotToWipe} was emptied and has joined with {version}; the cluster is green"
+            : $"{SlotToWipe} has joined since the interrupted run, so it was left as it is";
+        return outcome with { Summary = summary, Next = remedy };
+    }
+
+    public override async Task<StageOutcome> PreviewAsync(CommandRun run)
+    {
+        var cluster = await run.ClusterAsync();
+        if (NewVolume) return await Replacement(run, cluster).PreviewAsync(Name);
+
+        var present = cluster.PresentGoal;
+        var slot = IndexIn(present);
+
+        var seen = await RequireSafeAsync(cluster, slot, run.Cancellation);
+        var record = await cluster.Site.Store.ReadRecordAsync(present, run.Cancellation);
+        var version = SlotIn(new WipeDecision(present, slot).GoalOf(seen, record)).Version;
+
+        var what = $"would empty the volume of {SlotToWipe} and start it with {version}";
+        return StageOutcome.Planned(Name, $"{what}; every shard has a started copy elsewhere");
+    }
+
+    /// <returns>
+    /// The goal with which the slot starts again, and whether its volume is known to have been emptied.
+    /// </returns>
+    private async Task<(Goal Goal, bool IsEmptied)> WipeAsync(CommandRun run, ProvisionedCluster cluster)
+    {
+        var present = cluster.PresentGoal;
+        var slot = IndexIn(present);
+        var record = await cluster.Site.Store.ReadRecordAsync(present, run.Cancellation);
+
+        var goal = await GoalIfJoinedAsync(run, cluster, slot);
+        var isEmptied = goal is null || run.Work.Resumed?.Goal == Emptied;
+        goal ??= await EmptyAsync(run, cluster, slot, record);
+        if (record is null) return (goal, isEmptied);
+
+        // The rule same-node must not expect the former node. A rollback that failed on the former data must not go on.
+        record = record.WithoutNodeOf(slot);
+        if (RollRecords.GoesOn(record, goal)) record = record.TurnForward();
+        await cluster.Site.Store.WriteRecordAsync(present, record, run.Cancellation);
+        return (goal, isEmptied);
+    }
+
+    /// <summary>
+    /// Returns a goal that leaves the slot as it is, when it has joined since an interrupted run. That run's work is
+    /// done then, and a member is never wiped. Returns null when there is still a volume to empty.
+    /// </summary>
+    private static async Task<Goal?> GoalIfJoinedAsync(CommandRun run, ProvisionedCluster cluster, int slot)
+    {
+        if (run.Work.Resumed is null) return null;
+
+        var seen = await cluster.ObserveAsync(run.Cancellation);
+        var hasJoined = seen.Cluster.Joined.Contains(slot) && seen.Ecs.Slots[slot].Desired > 0;
+        return hasJoined ? new WipeDecision(cluster.PresentGoal, slot).GoalOf(seen, record: null) : null;
+    }
+
+    private async Task<Goal> EmptyAsync(CommandRun run, ProvisionedCluster cluster, int slot, RollRecord? record)
+    {
+        var present = cluster.PresentGoal;
+        var wipe = new VolumeWipe(run.Context.Aws.Ecs, run.Settings.EcsClusterName, run.Context.Clock);
+
+        await RequireSafeAsync(cluster, slot, run.Cancellation);
+        await StopAsync(run, cluster, slot, wipe);
+
+        // Another node may have failed meanwhile.
+        var seen = await RequireSafeAsync(cluster, slot, run.Cancellation);
+        var goal = new WipeDecision(present, slot).GoalOf(seen, record);
+
+        var instance = seen.Ecs.Slots[slot].ReadyInstance!;
+        await wipe.RunAsync(present.ClusterName, SlotToWipe!, instance, SlotIn(goal).Target!, run.Cancellation);
+        await run.Work.AimAsync(Emptied);
+        run.Progress.Report(new(SlotToWipe!, "emptied"));
+        return goal;
+    }
+
+    private async Task StopAsync(CommandRun run, ProvisionedCluster cluster, int slot, VolumeWipe wipe)
+    {
+        var present = cluster.PresentGoal;
+        var policy = RollPolicies.For(run.Settings);
+        run.Progress.Report(new(SlotToWipe!, "stopping"));
+        await cluster.Site.Ecs.StopAsync(slot, run.Cancellation);
+
+        // ECS may not show a task yet that it started just before.
+        await run.Context.Clock.Delay(policy.StaleReadWindow, run.Cancellation);
+
+        var limit = policy.StopTimeout + policy.StopGrace;
+        var wait = new Wait($"the task of {SlotToWipe} to end", limit, policy.Poll.Longest, run.Context.Clock);
+        if (await wait.UntilAsync(IsIdleAsync, run.Cancellation)) return;
+
+        var decision = new WipeDecision(present, slot);
+        throw decision.Refused("a task that may use its volume does not end", $"when it has ended: {Advice.Again}");
+
+        async Task<bool> IsIdleAsync()
+        {
+            var ecs = await cluster.Site.Ecs.ReadAsync(present, run.Cancellation);
+            if (ecs.Slots[slot] is not { Desired: 0, LiveTasks: 0 }) return false;
+            return !await wipe.IsUnderWayAsync(present.ClusterName, run.Cancellation);
+        }
+    }
+
+    private static async Task<Observation> RequireSafeAsync(
+        ProvisionedCluster cluster, int slot, CancellationToken cancellation)
+    {
+        var present = cluster.PresentGoal;
+        var decision = new WipeDecision(present, slot);
+        var seen = await StartingCopies.AwaitAsync(cluster, decision.IsAllDataElsewhere, cancellation);
+        var nodes = cluster.Site.Elasticsearch(await cluster.ConnectorAsync(ClusterUse.Deploy, cancellation));
+        var belongsTo = await nodes.ClusterOfAsync(present, slot, cancellation);
+
+        decision.RequireSafe(seen, belongsTo);
+        return seen;
+    }
+
+    private VolumeReplacement Replacement(CommandRun run, ProvisionedCluster cluster) =>
+        new(run, cluster, IndexIn(cluster.PresentGoal), isConfirmed: run.Settings.Consent.Confirms(Confirm));
+
+    private int IndexIn(Goal goal)
+    {
+        var index = goal.Slots.Select(slot => slot.Name).ToList().IndexOf(SlotToWipe ?? "");
+        if (index >= 0) return index;
+
+        var expected = $"expected one of {goal.Names(goal.All)}";
+        throw new InputException([new(nameof(SlotToWipe), SlotToWipe ?? "", expected)]);
+    }
+
+    private RollSlot SlotIn(Goal goal) => goal.Slots.Single(slot => slot.Name == SlotToWipe);
+}

@@ -1,0 +1,174 @@
+using Quorum.Certificates;
+using Quorum.Cluster;
+using Quorum.Foundation;
+using Quorum.Images;
+using Quorum.Kibana;
+using Quorum.Logins;
+using Quorum.Pipeline;
+using Quorum.Registry;
+using Quorum.Roll;
+using Quorum.Running;
+using Quorum.Secrets;
+using Quorum.Status;
+
+namespace Quorum.Rotation;
+
+/// <summary>
+/// Gives the cluster new passwords, and then new certificates of a new CA in three rolls. After an interruption the
+/// next run goes to the same <see cref="RotationGoal"/>.
+/// </summary>
+internal sealed record RotateSecretsCommand : Command
+{
+    private const string EarlierPasswords = "the passwords are from this rotation's first run; if one has leaked since, rotate once more";
+
+    public override Effect Effect => Effect.ChangesCluster;
+
+    /// <summary>A roll that went back by itself has taken back neither the passwords nor the new CA.</summary>
+    public override Task<bool> LeavesWorkAsync(CommandRun run, Exception failure) => Task.FromResult(true);
+
+    public override async Task<StageOutcome> RunAsync(CommandRun run)
+    {
+        var cluster = await run.ClusterAsync();
+        var started = run.Context.Clock.Now;
+        await new ShapeChange(run.Context, cluster).RequireFinishedAsync(run.Cancellation);
+        var (image, version) = await run.Context.DeployedImages.SingleAsync(run.Cancellation);
+        await cluster.Secrets.Material.RequireCertificatesAsync(run.Cancellation);
+        await LossAdvice.RequireNoneAsync(run.Context, run.Cancellation);
+        await cluster.Renewal(run.Progress).RequireNoneExpiredAsync(run.Cancellation);
+
+        var nodes = await cluster.NodesAsync(run.Cancellation);
+        var users = cluster.Secrets.Users(login => cluster.Connect(login, nodes));
+        var kibana = cluster.Kibana;
+
+        var state = await StateAsync(cluster, run.Cancellation);
+        var inUse = await RotationGoal.UsersInUseAsync(cluster, run.Cancellation);
+        var goal = RotationGoal.Parse(run.Work.Resumed?.Goal) ?? RotationGoal.From(state, inUse, run.Settings.ClientsRestarted);
+        await run.Work.AimAsync($"{goal}");
+        if (goal.HasCertificates(state)) return await RetireAloneAsync(run, cluster, users) with { Started = started };
+
+        var hasPasswords = goal.HasPasswords(state);
+        var rotated = hasPasswords
+            ? Words.List([.. inUse, LoginReader.Superuser])
+            : await RotatePasswordsAsync(run, cluster, users, replaced: [.. inUse.Except(goal.FormerUsers)]);
+
+        var (until, lastRoll) = await RotateCertificatesAsync(run, cluster, image, version);
+
+        // Whoever read the former users' passwords has had at least a roll's time to finish.
+        await RetireAsync(run, cluster, users);
+
+        var outcome = until is null ? WaitsForClients(rotated, cluster) : Finished(rotated, until.Value);
+        if (kibana is not null) outcome = outcome.With("Kibana", "a new service token; its encryption keys stay");
+        if (hasPasswords) outcome = outcome.With(StageOutcome.Warning, EarlierPasswords);
+        if (until is not null) outcome = WithOtherClients(outcome, run);
+
+        run.Results.Keep(lastRoll);
+        return outcome with { Started = started };
+    }
+
+    public override async Task<StageOutcome> PreviewAsync(CommandRun run)
+    {
+        var cluster = await run.ClusterAsync();
+        var state = await StateAsync(cluster, run.Cancellation);
+        await new ShapeChange(run.Context, cluster).RequireFinishedAsync(run.Cancellation);
+
+        const string lastRoll = "roll to trust only the new CA";
+        var certificates = state.Step switch
+        {
+            null => $"make a new CA, roll to trust both, roll to new certificates, {lastRoll}",
+            RotationStep.Trust => $"resume: finish the roll to trust both CAs, roll to new certificates, {lastRoll}",
+            RotationStep.Certificates => $"resume: finish the roll to new certificates, {lastRoll}",
+            _ => $"resume: finish the {lastRoll}",
+        };
+        var users = $"{LoginReader.Superuser} and {Words.List(ClusterRoles.All.Select(each => each.Role.Name))}";
+        var passwords = RotationGoal.GoesOnAfterClients(state, run.Settings.ClientsRestarted)
+            ? "keep the passwords of this rotation"
+            : $"give new passwords to {users}";
+        var summary = $"would {passwords}; would {certificates}; would drop the former users";
+        return StageOutcome.Planned(Name, summary);
+    }
+
+    private static async Task<TlsState> StateAsync(ProvisionedCluster cluster, CancellationToken cancellation) =>
+        await cluster.Secrets.Material.StateAsync(cancellation)
+        ?? throw new StageException(
+            "This cluster has no certificates to rotate.", $"{Advice.Deploy} forms it, with them");
+
+    /// <param name="replaced">The users that an interrupted run has put in use.</param>
+    private static async Task<string> RotatePasswordsAsync(
+        CommandRun run, ProvisionedCluster cluster, ClusterUsers users, List<string> replaced)
+    {
+        // Kibana's token is added before the first user is replaced.
+        if (cluster.Kibana is { } kibana && replaced is []) await kibana.AddTokenAsync(run.Cancellation);
+
+        run.Progress.Report(new("passwords", "rotating"));
+        var rotated = Words.List(await users.RotateAsync(replaced, run.Cancellation));
+        run.Progress.Report(new("passwords", "rotated", Detail: rotated));
+        return rotated;
+    }
+
+    private static async Task RetireAsync(CommandRun run, ProvisionedCluster cluster, ClusterUsers users)
+    {
+        await users.RetireAsync(run.Cancellation);
+        cluster.ForgetLogins();
+        if (cluster.Kibana is { } kibana) await kibana.RenewAsync(run.Progress, run.Cancellation);
+    }
+
+    /// <summary>Ends a rotation that was interrupted after its last roll.</summary>
+    private async Task<StageOutcome> RetireAloneAsync(CommandRun run, ProvisionedCluster cluster, ClusterUsers users)
+    {
+        await RetireAsync(run, cluster, users);
+        return WithOtherClients(StageOutcome
+            .Changed(Name, "finished the interrupted rotation: it had made all secrets, and the former users are gone")
+            .With(StageOutcome.Warning, "this run made no new secret; if one has leaked since, run it once more"), run);
+    }
+
+    /// <summary>A rotation waits only for applications whose logins are in SSM. It cannot know of a key that was made in Kibana.</summary>
+    private static StageOutcome WithOtherClients(StageOutcome outcome, CommandRun run) => run.Settings.ClientsRestarted
+        ? outcome
+        : outcome.Advising($"restart the applications that have a copy of the former ca-certificate, if there are any");
+
+    /// <returns>The end of the new certificates' life, or null while applications must restart first.</returns>
+    private static async Task<(DateTimeOffset? Until, RolledCluster LastRoll)> RotateCertificatesAsync(
+        CommandRun run, ProvisionedCluster cluster, PushedImage image, string version)
+    {
+        var lastRoll = new RolledCluster(Report: null, Before: null, Proof: null);
+        var secrets = cluster.Secrets;
+        var rotation = new CertificateRotation(
+            secrets.Store, secrets.Names, cluster.Infra, secrets.Material, RollAsync, run.Context.Clock)
+        {
+            ClientsRestarted = run.Settings.ClientsRestarted,
+        };
+
+        var until = await rotation.RunAsync(run.Cancellation);
+        return (until, lastRoll);
+
+        async Task RollAsync(string what, CancellationToken cancellation)
+        {
+            run.Progress.Report(new("certificates", what));
+            cluster.ForgetLogins();
+
+            var goal = await cluster.Site.GoalAsync(image, version, register: true, cancellation);
+            var policy = RollPolicies.For(run.Settings);
+            var roll = new ProvedRoll(run.Context, cluster);
+            (_, lastRoll) = await roll.RunAsync(Advice.RollService.Target, goal, policy, run.Progress, cancellation);
+
+            // Kibana must trust the new CA before the second roll, and forgets the old one after the third.
+            if (cluster.Kibana is { } kibana) await kibana.RenewAsync(run.Progress, cancellation);
+        }
+    }
+
+    private StageOutcome Finished(string rotated, DateTimeOffset until) => StageOutcome.Changed(
+        Name,
+        $"new passwords of {rotated}; new certificates until {until:yyyy-MM-dd}",
+        ("Passwords", rotated),
+        ("Rescue login", "new, on every node"),
+        ("Certificates", $"of a new CA, until {until:yyyy-MM-dd}"),
+        ("Former CA", "no node trusts it"),
+        ("Rolls", "trust both CAs, new certificates, trust only the new CA"));
+
+    private StageOutcome WaitsForClients(string rotated, ProvisionedCluster cluster) => StageOutcome
+        .Changed(Name, $"new passwords of {rotated}; the new CA is published", ("Passwords", rotated))
+        .With(StageOutcome.Warning, "the certificates are not renewed yet: running applications know only the old CA")
+        .With(StageOutcome.Warning, $"an application must load every certificate in {cluster.Secrets.Names.TrustedCas}, not only the first")
+        .With(StageOutcome.Warning, $"a pinned fingerprint will stop working; for each of Elastic's clients, see {Advice.Docs("clients")}")
+        .Advising($"restart the applications, then {Advice.RotateSecrets.With("--clients-restarted")}");
+}

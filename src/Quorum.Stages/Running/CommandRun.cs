@@ -1,0 +1,18 @@
+using Quorum.Foundation;
+using Quorum.Pipeline;
+using Quorum.Running.Unfinished;
+using Quorum.Settings;
+
+namespace Quorum.Running;
+
+/// <summary>Everything that the runner hands to a command.</summary>
+internal sealed record CommandRun(
+    StageContext Context, RunResults Results, IOutput Output, CancellationToken Cancellation)
+{
+    public QuorumSettings Settings => Context.Settings;
+
+    /// <summary>The command's place in the record of what is under way.</summary>
+    public Work Work { get; init; } = Work.None;
+
+    public IProgress<StageProgress> Progress => Output;
+}

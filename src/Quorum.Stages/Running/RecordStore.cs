@@ -1,0 +1,51 @@
+using System.Text;
+using System.Text.Json;
+using Amazon.SimpleSystemsManagement;
+using Amazon.SimpleSystemsManagement.Model;
+using Quorum.Clients.Aws;
+using Quorum.Rollout;
+
+namespace Quorum.Running;
+
+/// <summary>
+/// Keeps a cluster's records in SSM, by one set of rules. A record that is too large is refused before it is sent. A damaged one
+/// counts as absent. Fields that a newer release has added are ignored. Calls fail as <see cref="AwsFailures.Classify"/> does.
+/// </summary>
+/// <param name="path">The cluster's path in SSM.</param>
+internal sealed class RecordStore(IAmazonSimpleSystemsManagement ssm, string path)
+{
+    /// <summary>A standard SSM parameter holds this many bytes.</summary>
+    public const int MostBytes = 4096;
+
+    public static bool Fits(string text) => Encoding.UTF8.GetByteCount(text) <= MostBytes;
+
+    /// <returns>Null for a record that is absent or damaged.</returns>
+    public static T? Parse<T>(string? text, JsonSerializerOptions format)
+        where T : class
+    {
+        try
+        {
+            return text is null ? null : JsonSerializer.Deserialize<T>(text, format);
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+
+    public string ParameterOf(string record) => path + record;
+
+    /// <param name="record">With <c>:N</c> for an earlier version.</param>
+    public Task<Parameter?> FindAsync(string record, CancellationToken cancellation) => ssm.FindAsync(ParameterOf(record), cancellation);
+
+    public async Task<string?> ReadAsync(string record, CancellationToken cancellation) => (await FindAsync(record, cancellation))?.Value;
+
+    /// <returns>The record's new version, or null when it exists and may not be overwritten.</returns>
+    public async Task<long?> WriteAsync(string record, string text, CancellationToken cancellation, bool overwrite = true) => Fits(text)
+        ? await ssm.WriteAsync(ParameterOf(record), text, overwrite, cancellation)
+        : throw new RefusedPortException(
+            $"{ParameterOf(record)} would take {Encoding.UTF8.GetByteCount(text)} bytes, and a parameter holds {MostBytes}");
+
+    public Task DeleteAsync(string record, CancellationToken cancellation) => AwsFailures.Classify(
+        $"ssm:DeleteParameter {ParameterOf(record)}", () => ssm.DeleteIfPresentAsync(ParameterOf(record), cancellation), cancellation);
+}

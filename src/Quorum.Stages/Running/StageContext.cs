@@ -1,0 +1,116 @@
+using System.Collections.Concurrent;
+using Quorum.Aws;
+using Quorum.Clients.Access;
+using Quorum.Clients.Aws;
+using Quorum.Clients.Local;
+using Quorum.Foundation;
+using Quorum.Local;
+using Quorum.Running;
+using Quorum.Running.Unfinished;
+using Quorum.Settings;
+
+namespace Quorum.Pipeline;
+
+/// <summary>What all commands of a run need. It holds nothing that a command has made.</summary>
+public sealed partial class StageContext(QuorumSettings settings, IClock clock) : IDisposable
+{
+    private readonly ConcurrentDictionary<Type, object> _parts = [];
+    private bool _areSettingsResolved;
+    private SessionTunnels? _tunnels;
+
+    /// <summary>Once the embedded AWS has been reached, the settings also have what only it knows.</summary>
+    public QuorumSettings Settings { get; private set; } =
+        settings ?? throw new ArgumentNullException(nameof(settings));
+
+    public IClock Clock { get; } = clock;
+
+    public AwsClients Aws { get; internal init; } = new(settings);
+
+    internal BastionLookup Bastion => LazyInitializer.EnsureInitialized(
+        ref field, () => new(Aws.Ec2, Aws.Ssm, Settings.ClusterName, Clock) { WhyMissing = WhyNoBastionAsync });
+
+    /// <summary>The tunnels outlive a command, and end with the run.</summary>
+    internal SessionTunnels Tunnels => LazyInitializer.EnsureInitialized(
+        ref _tunnels, () => new(Aws.Ssm, Bastion, SessionPlugin.For(Settings), Settings.ClusterName, Clock));
+
+    /// <summary>Shows a line to a person at once. It never goes into a command's data.</summary>
+    internal Action<string> Say { get; set; } = line => Console.Error.WriteLine(line);
+
+    internal ArtifactStore Artifacts => new(Settings.ArtifactsFolder, Redaction.Shared);
+
+    internal RecordStore Records => new(Aws.Ssm, Settings.ParameterPath);
+
+    /// <summary>The removals that this run has listed before it began. A consent covers no others.</summary>
+    internal HashSet<string> ListedRemovals { get; } = [];
+
+    internal WorkStore UnderWay => new(Aws.Ssm, Settings.ParameterPath);
+
+    internal EcsClusterReader EcsCluster => new(Aws.Ecs, Settings.EcsClusterName);
+
+    /// <summary>While it is true, an interrupt must leave Pulumi the time to finish.</summary>
+    public bool IsUpdatingTheStack { get; internal set; }
+
+    /// <summary>It is true once this run has replaced an outdated embedded AWS, whose nodes then have to start again.</summary>
+    internal bool HasRestartedLocalCloud { get; private set; }
+
+    /// <summary>Returns the run's only object of a type, so that a capability can keep one without this class knowing it.</summary>
+    internal T Part<T>(Func<T> make) where T : class => (T)_parts.GetOrAdd(typeof(T), _ => make());
+
+    /// <summary>Finds this checkout's embedded AWS, replaces it if it is outdated, and resolves <see cref="Settings"/>.</summary>
+    /// <returns>True when it was replaced.</returns>
+    internal async Task<bool> ReachLocalCloudAsync(CancellationToken cancellation)
+    {
+        var process = new LocalCloudProcess(Settings, Clock);
+        var running = await process.FindAsync(cancellation)
+            ?? throw new StageException("The embedded AWS of this checkout does not run.", Advice.Deploy);
+
+        var hasRestarted = false;
+        if (process.IsOutdated(running))
+            (running, hasRestarted) = await process.EnsureStartedAsync(LocalCloudProgram.Location, cancellation);
+        HasRestartedLocalCloud |= hasRestarted;
+
+        Resolve(running);
+        return hasRestarted;
+    }
+
+    /// <summary>Returns true when the profile is local, and the embedded AWS does not run or is outdated.</summary>
+    internal async Task<bool> IsLocalCloudDownAsync(CancellationToken cancellation) =>
+        Settings.Cloud == CloudKind.Local && await FindLocalCloudAsync(cancellation) is null;
+
+    /// <summary>Returns the health of the embedded AWS, or null when it does not run or is outdated.</summary>
+    internal async Task<LocalCloudHealth?> FindLocalCloudAsync(CancellationToken cancellation)
+    {
+        var process = new LocalCloudProcess(Settings, Clock);
+        var running = await process.FindAsync(cancellation);
+        return running is null || process.IsOutdated(running) ? null : running;
+    }
+
+    /// <summary>
+    /// Resolves <see cref="Settings"/> if the embedded AWS runs. A dry run uses it, and starts nothing.
+    /// </summary>
+    internal async Task ResolveSettingsAsync(CancellationToken cancellation)
+    {
+        if (Settings.Cloud != CloudKind.Local || _areSettingsResolved) return;
+
+        var running = await FindLocalCloudAsync(cancellation);
+        if (running is not null) Resolve(running);
+    }
+
+    private void Resolve(LocalCloudHealth running)
+    {
+        if (!_areSettingsResolved) Settings = ResolvedSettings.Of(Settings, running);
+        _areSettingsResolved = true;
+    }
+
+    public void Dispose()
+    {
+        _tunnels?.Dispose();
+        Aws.Dispose();
+    }
+
+    private async Task<MissingInstance> WhyNoBastionAsync(string group, CancellationToken cancellation)
+    {
+        using var autoScaling = Aws.Signed(ScalingActivities.Service);
+        return await MissingInstance.ReadAsync(autoScaling, "the bastion", group, cancellation);
+    }
+}

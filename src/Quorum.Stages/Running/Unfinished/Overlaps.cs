@@ -1,0 +1,61 @@
+using Quorum.Foundation;
+
+namespace Quorum.Running.Unfinished;
+
+/// <summary>The conditions of <see cref="AllWorks"/>. Each compares an arriving command with an unfinished one.</summary>
+internal static class Overlaps
+{
+    /// <summary>A Destroy notes this goal before it deletes the cluster's volumes.</summary>
+    public const string DeletingTheData = "deleting the data";
+
+    private const string LoginAction = "--login-action", LastRound = "--move-last", Indices = "--restore-indices";
+    private const string GiveUp = "--move-give-up";
+
+    private static readonly string[] MoveOptions = ["--move-from", "--move-indices", "--move-except"];
+
+    public static bool MeetsTheDeletion(Advice _, WorkRecord earlier) => earlier.Goal == DeletingTheData;
+
+    public static bool CoversTheRestore(Advice arriving, WorkRecord earlier)
+    {
+        var begun = earlier.ValueOf(Indices)?.Split('+');
+        if (begun is null || earlier.ValueOf("--restore-features") is not null) return false;
+
+        var asked = ValueOf(arriving, Indices)?.Split('+') ?? [];
+        return Agree(arriving, earlier, "--restore-prefix") && begun.All(asked.Contains);
+    }
+
+    /// <summary>A command that gives up means every move, as far as its options do not narrow that.</summary>
+    public static bool IsTheSameMove(Advice arriving, WorkRecord earlier) => MoveOptions.All(option =>
+        Agree(arriving, earlier, option) || (ValueOf(arriving, GiveUp) is not null && ValueOf(arriving, option) is null));
+
+    /// <summary>A later round does all that an earlier one has left. Only a last round finishes a last round.</summary>
+    public static bool IsALaterRound(Advice arriving, WorkRecord earlier)
+    {
+        var isLast = arriving.Options.Any(option => option.Name == LastRound);
+        var wasLast = earlier.Options?.Any(option => option.Name == LastRound) ?? false;
+        return IsTheSameMove(arriving, earlier) && Agree(arriving, earlier, GiveUp) && (isLast || !wasLast);
+    }
+
+    public static bool MeetsTheRelease(Advice arriving, WorkRecord earlier) =>
+        IsTheSameMove(arriving, earlier) && !string.IsNullOrEmpty(earlier.Goal);
+
+    public static bool RotatesTheLogin(Advice arriving, WorkRecord earlier) =>
+        IsTheSameLogin(arriving, earlier) && IsOfARotation(ValueOf(arriving, LoginAction));
+
+    public static bool ReplacesTheLogin(Advice arriving, WorkRecord earlier)
+    {
+        var removes = ValueOf(arriving, LoginAction) == "remove";
+        return IsTheSameLogin(arriving, earlier) && (removes || !IsOfARotation(earlier.ValueOf(LoginAction)));
+    }
+
+    private static bool IsOfARotation(string? action) => action is "rotate" or "retire";
+
+    private static bool IsTheSameLogin(Advice arriving, WorkRecord earlier) =>
+        Agree(arriving, earlier, $"--{earlier.Command}-name".ToLowerInvariant());
+
+    private static bool Agree(Advice arriving, WorkRecord earlier, params string[] options) =>
+        options.All(option => ValueOf(arriving, option) == earlier.ValueOf(option));
+
+    private static string? ValueOf(Advice command, string option) =>
+        WorkOption.Of(command).FirstOrDefault(each => each.Name == option)?.Value;
+}

@@ -1,0 +1,48 @@
+using System.Text.Encodings.Web;
+using System.Text.Json;
+using Quorum.Foundation;
+
+namespace Quorum.Running.Unfinished;
+
+/// <summary>The record of what is under way as a JSON list, with the newest work first.</summary>
+internal static class WorkText
+{
+    private static readonly JsonSerializerOptions Format =
+        new(JsonFormats.Strict) { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+
+    /// <summary>
+    /// Returns the text. SSM refuses a value with two opening braces in a row, so the second is escaped.
+    /// </summary>
+    public static string Write(IReadOnlyList<WorkRecord> works) =>
+        JsonSerializer.Serialize(works, Format).Replace("{{", @"{\u007B", StringComparison.Ordinal);
+
+    /// <returns>Null when the text is no such record.</returns>
+    public static IReadOnlyList<WorkRecord>? Read(string text) =>
+        RecordStore.Parse<WorkRecord[]>(text, Format) is { } works && works.All(IsWhole) ? works : null;
+
+    /// <summary>
+    /// Returns as much as a parameter holds. The longest options are left out first, and then the oldest works.
+    /// </summary>
+    public static IReadOnlyList<WorkRecord> Fit(IReadOnlyList<WorkRecord> works)
+    {
+        var kept = works.ToList();
+        while (!RecordStore.Fits(Write(kept)))
+        {
+            var longest = kept.MaxBy(work => BytesOf([work]))!;
+            var shortened = longest with { Options = null, Settings = [] };
+            var savesMuch = BytesOf([longest]) - BytesOf([shortened]) > RecordStore.MostBytes / 8;
+            if (savesMuch) kept[kept.IndexOf(longest)] = shortened;
+            else kept.RemoveAt(kept.Count - 1);
+        }
+
+        return kept;
+    }
+
+    private static int BytesOf(IReadOnlyList<WorkRecord> works) => System.Text.Encoding.UTF8.GetByteCount(Write(works));
+
+    // The command is printed for a person to copy, so it must be a target's name and nothing more.
+    private static bool IsWhole(WorkRecord? work) =>
+        work is { Command.Length: > 0 }
+        && work.Command.All(char.IsAsciiLetter)
+        && (work.Options ?? []).Concat(work.Settings).All(option => option is not null);
+}

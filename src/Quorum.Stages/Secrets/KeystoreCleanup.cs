@@ -1,0 +1,51 @@
+using Quorum.Cluster.Security;
+using Quorum.Foundation;
+using Quorum.Pipeline;
+
+namespace Quorum.Secrets;
+
+/// <summary>Deletes the parameter of a secure setting only when no service needs it, because a task cannot start without it.</summary>
+internal sealed class KeystoreCleanup(ProvisionedCluster cluster)
+{
+    private readonly KeystoreRemovals _removals = new(cluster.Secrets.Store, cluster.Secrets.Names);
+
+    /// <returns>True if the parameter was deleted, and false if a later deployment deletes it.</returns>
+    public async Task<bool> RemoveAsync(string parameter, CancellationToken cancellation)
+    {
+        var isNeeded = (await NeededAsync(cancellation)).Contains(parameter);
+        if (isNeeded) await _removals.AddAsync(parameter, cancellation);
+        else await cluster.Secrets.Store.DeleteAsync(parameter, cancellation);
+
+        return !isNeeded;
+    }
+
+    /// <summary>Deletes the removed settings that no service needs any more, and names them in the outcome.</summary>
+    public async Task<StageOutcome> FinishAsync(StageOutcome outcome, CancellationToken cancellation)
+    {
+        var parameters = await _removals.ParametersAsync(cancellation);
+        if (parameters.Count == 0) return outcome;
+
+        var needed = await NeededAsync(cancellation);
+        var deleted = new List<string>();
+        foreach (var parameter in parameters)
+        {
+            if (await _removals.IsRemovedAsync(parameter, cancellation))
+            {
+                if (needed.Contains(parameter)) continue;
+
+                await cluster.Secrets.Store.DeleteAsync(parameter, cancellation);
+                deleted.Add(parameter);
+            }
+
+            await _removals.ForgetAsync(parameter, cancellation);
+        }
+
+        return deleted.Count == 0 ? outcome : outcome.With("Deleted secure settings", Words.List(deleted));
+    }
+
+    private async Task<HashSet<string>> NeededAsync(CancellationToken cancellation)
+    {
+        var containers = await LostParameters.ContainersAsync(cluster.Context, cancellation);
+        return [.. containers.SelectMany(container => container.Secrets ?? []).Select(LostParameters.NameOf)];
+    }
+}

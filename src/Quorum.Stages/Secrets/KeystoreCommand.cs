@@ -1,0 +1,139 @@
+using System.Text;
+using System.Text.RegularExpressions;
+using Quorum.Cluster;
+using Quorum.Cluster.Security;
+using Quorum.Foundation;
+using Quorum.Images.Config;
+using Quorum.Images.Kibana;
+using Quorum.Input.Text;
+using Quorum.Running;
+
+namespace Quorum.Secrets;
+
+/// <summary>Stores or removes a secure setting. The value comes from a file, so that no history or process list has it.</summary>
+internal sealed partial record KeystoreCommand(
+    string Root, string? KeystoreSetting, string? KeystoreFile, bool KeystoreRemove, string? KeystoreOf) : Command
+{
+    /// <summary>The size of SSM's largest parameter.</summary>
+    private const int MaxBytes = 8 << 10;
+
+    public override Effect Effect => Effect.ChangesCluster;
+
+    public override string Example => "--keystore-setting s3.client.other.secret_key --keystore-file secret.txt";
+
+    /// <summary>Each write leaves a usable keystore, so an interrupted run leaves nothing to finish.</summary>
+    public override bool IsRecorded => false;
+
+    private ImageKind Kind => KeystoreOf == ImageKind.Kibana.Name ? ImageKind.Kibana : ImageKind.Elasticsearch;
+
+    private string Entry => $"{KeystoreSetting} of {Kind.Name}";
+
+    // The value may come from a pipe, which can be read only once.
+    private byte[] Content => field ??= ReadFile();
+
+    public override void Check()
+    {
+        // Somebody may have typed the secret in the place of its file.
+        (string Option, string? Value, string? Right)[] options =
+        [
+            (nameof(KeystoreSetting), KeystoreSetting, WhyNoSetting()),
+            (nameof(KeystoreFile), KeystoreFile is null ? null : "(not shown)", WhyNoValue()),
+            (nameof(KeystoreOf), KeystoreOf, (KeystoreOf ?? Kind.Name) == Kind.Name ? null : "expected elasticsearch or kibana"),
+        ];
+        var problems = from option in options
+                       where option.Right is not null
+                       select new InputProblem(option.Option, option.Value ?? "", option.Right);
+        if (problems.Any()) throw new InputException([.. problems]);
+    }
+
+    public override async Task<StageOutcome> PreviewAsync(CommandRun run)
+    {
+        var secrets = (await run.ClusterAsync()).Secrets;
+        return StageOutcome.Planned(Name, $"would {(KeystoreRemove ? "remove" : "write")} {ParameterIn(secrets.Names)}");
+    }
+
+    public override async Task<StageOutcome> RunAsync(CommandRun run)
+    {
+        var cluster = await run.ClusterAsync();
+        var (store, names) = (cluster.Secrets.Store, cluster.Secrets.Names);
+        var removals = new KeystoreRemovals(store, names);
+        var parameter = ParameterIn(names);
+        var wanted = KeystoreRemove ? null : TextOf(Content);
+
+        var stored = await store.ReadAsync(parameter, run.Cancellation);
+        var isRemoved = await removals.IsRemovedAsync(parameter, run.Cancellation);
+        if (isRemoved && wanted is null) return StageOutcome.Unchanged(Name, $"{Entry} is removed already").Advising(Advice.Deploy);
+        if (!isRemoved && stored == wanted)
+            return StageOutcome.Unchanged(Name, wanted is null ? $"{Entry} is not stored" : $"{Entry} has this value already");
+
+        var summary = wanted is null ? await RemoveAsync() : await StoreAsync(wanted);
+        var outcome = StageOutcome.Changed(Name, summary, ("Parameter", parameter));
+        var twin = TwinOf(parameter);
+        var lacksTwin = twin is not null && await IsAbsentAsync(twin);
+        if (twin is null || lacksTwin == KeystoreRemove) return outcome.Advising(Advice.Deploy);
+
+        var next = KeystoreRemove ? "remove" : "store";
+        return outcome.With(StageOutcome.Warning, $"a node does not start with half a pair: {next} {Path.GetFileName(twin)} too");
+
+        async Task<string> RemoveAsync() => await new KeystoreCleanup(cluster).RemoveAsync(parameter, run.Cancellation)
+            ? $"removed {Entry}"
+            : $"removed {Entry}; the next deployment restarts without it, and then deletes its value";
+
+        async Task<string> StoreAsync(string value)
+        {
+            await removals.ForgetAsync(parameter, run.Cancellation);
+
+            // Each write is a new version, for which the next deployment restarts every node.
+            if (value == stored) return $"cancelled the removal of {Entry}";
+
+            await store.WriteSecretAsync(parameter, value, overwrite: true, run.Cancellation);
+            return $"stored {Entry}; the next deployment restarts with it";
+        }
+
+        async Task<bool> IsAbsentAsync(string name) =>
+            await store.ReadAsync(name, run.Cancellation) is null || await removals.IsRemovedAsync(name, run.Cancellation);
+    }
+
+    /// <summary>Returns the other half of the AWS key of an S3 client, or null.</summary>
+    private static string? TwinOf(string parameter) => Path.GetExtension(parameter) switch
+    {
+        _ when !parameter.Contains("/s3.client.", StringComparison.Ordinal) => null,
+        ".access_key" => Path.ChangeExtension(parameter, "secret_key"),
+        ".secret_key" => Path.ChangeExtension(parameter, "access_key"),
+        _ => null,
+    };
+
+    private string ParameterIn(SecretNames names) => $"{names.Path}/{Kind.Keystore}/{KeystoreSetting}";
+
+    private string? WhyNoSetting()
+    {
+        if (KeystoreSetting is null || !SettingName().IsMatch(KeystoreSetting))
+            return "expected the name of a secure setting, e.g. s3.client.other.secret_key";
+        if (KeystoreRemove && Kind == ImageKind.Kibana) return null;
+        if (Kind == ImageKind.Kibana) return KibanaSettings.WhyQuorums(KeystoreSetting);
+
+        return SecureSettings.IsQuorums(KeystoreSetting) ? "Quorum sets this one itself" : null;
+    }
+
+    private string? WhyNoValue()
+    {
+        if (KeystoreRemove) return KeystoreFile is null ? null : "leave it out with --keystore-remove";
+        if (KeystoreFile is null || !File.Exists(Path.Combine(Root, KeystoreFile)))
+            return "expected the path of a file that holds the value";
+
+        var isText = TextFile.WrongEncoding(Content) is null && !string.IsNullOrWhiteSpace(TextOf(Content));
+        return isText && Content.Length <= MaxBytes ? null : $"expected a file with up to {MaxBytes >> 10} KiB of text in UTF-8, not empty";
+    }
+
+    private static string TextOf(byte[] bytes) => Encoding.UTF8.GetString(TextFile.WithoutMark(bytes));
+
+    /// <summary>One byte past the limit is enough to refuse the file.</summary>
+    private byte[] ReadFile()
+    {
+        using var reader = new BinaryReader(File.OpenRead(Path.Combine(Root, KeystoreFile!)));
+        return reader.ReadBytes(MaxBytes + 1);
+    }
+
+    [GeneratedRegex(@"^[A-Za-z0-9_-]+(\.[A-Za-z0-9_-]+)+\z")]
+    private static partial Regex SettingName();
+}

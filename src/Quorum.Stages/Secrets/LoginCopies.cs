@@ -1,0 +1,66 @@
+using Quorum.Clients.Aws;
+using Quorum.Cluster.Security;
+using Quorum.Pipeline;
+
+namespace Quorum.Secrets;
+
+/// <summary>An application's password is in its login and under its user's name. Either restores the other.</summary>
+internal static class LoginCopies
+{
+    /// <summary>A login with two users is left out, because only the lost login said which one is current.</summary>
+    /// <param name="halfChanged">These accounts lack a parameter because a command has not come to its end.</param>
+    public static IEnumerable<(string Account, string Lost)> Missing(
+        SecretNames names, IReadOnlySet<string> there, IReadOnlyList<string> halfChanged)
+    {
+        foreach (var account in Accounts(names, there).Except(halfChanged))
+        {
+            var passwords = ClusterAccounts.Twins(account).Select(names.UserPassword).Count(there.Contains);
+            var hasLogin = there.Contains(names.Login(account));
+
+            if (hasLogin && passwords == 0) yield return (account, $"{names.UserPassword(account)}-*");
+            if (!hasLogin && passwords == 1) yield return (account, names.Login(account));
+        }
+    }
+
+    /// <summary>Returns the accounts that the record of what is under way names.</summary>
+    public static async Task<IReadOnlyList<string>> HalfChangedAsync(
+        StageContext context, CancellationToken cancellation)
+    {
+        var works = await AwsFailures.OrElse(_ => null, () => context.UnderWay.ReadAsync(cancellation)) ?? [];
+        return [.. works.Select(work => work.ValueOf($"--{work.Command}-name".ToLowerInvariant())).OfType<string>()];
+    }
+
+    public static async Task RestoreAsync(ClusterSecrets secrets, LostParameters lost, CancellationToken cancellation)
+    {
+        var there = lost.There;
+        var store = secrets.Store;
+        var names = secrets.Names;
+        foreach (var (account, _) in Missing(names, there, lost.HalfChanged))
+        {
+            var login = await secrets.Logins.CredentialsAsync(account, cancellation);
+            if (login is not null)
+            {
+                var parameter = names.UserPassword(login.User);
+                await store.WriteSecretAsync(parameter, login.Password, overwrite: false, cancellation);
+                continue;
+            }
+
+            var user = ClusterAccounts.Twins(account).Single(twin => there.Contains(names.UserPassword(twin)));
+            var password = await store.ReadAsync(names.UserPassword(user), cancellation);
+            await store.WriteSecretAsync(names.Login(account), $"{user}:{password}", overwrite: false, cancellation);
+        }
+    }
+
+    private static IEnumerable<string> Accounts(SecretNames names, IReadOnlySet<string> there)
+    {
+        var ofUsers = Below(names.UserPassword(""), there)
+            .Where(user => user is [.., '-', 'a' or 'b'] && !user.StartsWith("quorum-", StringComparison.Ordinal))
+            .Select(user => user[..^2]);
+        return Below(names.Login(""), there).Union(ofUsers).Order(StringComparer.Ordinal);
+    }
+
+    private static IEnumerable<string> Below(string folder, IEnumerable<string> names) => names
+        .Where(name => name.StartsWith(folder, StringComparison.Ordinal))
+        .Select(name => name[folder.Length..])
+        .Where(rest => !rest.Contains('/'));
+}

@@ -1,0 +1,35 @@
+using Quorum.Foundation;
+using Quorum.Infra.Kibana;
+
+namespace Quorum.Secrets;
+
+/// <summary>A lost key that nothing can give back. A new one is made only for a person who accepts the cost.</summary>
+/// <param name="Allowed">The word for <c>--allow</c>.</param>
+/// <param name="Cost">What a new key costs.</param>
+internal sealed record LostKey(string Parameter, string Allowed, string Cost)
+{
+    public static List<LostKey> Among(LostParameters lost) =>
+        [.. All(lost.Names).Where(key => lost.OfTasks.Contains(key.Parameter))];
+
+    public static Remedy WaysOut(IReadOnlyList<LostKey> keys)
+    {
+        var replace = Advice.ProvisionInfra.With("--allow", string.Join('+', keys.Select(key => key.Allowed)));
+        var costs = string.Join(", and ", keys.Select(key => key.Cost));
+        return $"if you have a copy, store it again before a task restarts: aws ssm put-parameter --type SecureString\n"
+            + $"else {replace} makes a new key: {costs}";
+    }
+
+    private static LostKey[] All(SecretNames names) =>
+    [
+        new(
+            SecureSettings.PasswordParameter(names),
+            "state-password",
+            "nodes can no longer decrypt the secrets in the cluster state on their disks"),
+        OfKibana(names, "saved-objects-key", "Kibana can no longer read the secrets of its connectors and rules"),
+        OfKibana(names, "reporting-key", "Kibana's pending reports fail"),
+        OfKibana(names, "session-key", "everybody must log in to Kibana again"),
+    ];
+
+    private static LostKey OfKibana(SecretNames names, string key, string cost) =>
+        new($"{names.Path}/{KibanaComponent.Name}/{key}", key, cost);
+}

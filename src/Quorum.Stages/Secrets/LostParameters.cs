@@ -1,0 +1,103 @@
+using Amazon.ECS.Model;
+using Quorum.Clients.Aws;
+using Quorum.Cluster.Security;
+using Quorum.Foundation;
+using Quorum.Pipeline;
+using Quorum.Stack.Company;
+
+namespace Quorum.Secrets;
+
+/// <summary>The SSM parameters that a deployed cluster has lost. They are found by what still refers to them.</summary>
+/// <param name="OfTasks">Without these, a task does not start.</param>
+/// <param name="OfLogins">Without these, somebody cannot log in.</param>
+/// <param name="Containers">The containers of the services' revisions.</param>
+/// <param name="There">The parameters that exist.</param>
+internal sealed record LostParameters(
+    SecretNames Names,
+    IReadOnlyList<string> OfTasks,
+    IReadOnlyList<string> OfLogins,
+    IReadOnlyList<ContainerDefinition> Containers,
+    IReadOnlySet<string> There)
+{
+    public IReadOnlyList<string> All => [.. OfTasks, .. OfLogins];
+
+    /// <summary>The accounts that an unfinished command is changing. What they lack is no loss.</summary>
+    public IReadOnlyList<string> HalfChanged { get; init; } = [];
+
+    /// <exception cref="StageException">This role may not list the parameters, or AWS does not answer.</exception>
+    public static async Task<LostParameters> FindAsync(StageContext context, CancellationToken cancellation)
+    {
+        var names = new SecretNames(context.Settings.ParameterPath, context.Settings.ClusterName);
+        var containers = await ContainersAsync(context, cancellation);
+        if (containers.Count == 0) return new(names, [], [], [], new HashSet<string>());
+
+        var store = new SecretStore(context.Aws.Ssm, Redaction.Shared);
+        var there = await store.NamesAsync(names.Path, cancellation);
+        var secrets = containers.SelectMany(container => container.Secrets ?? []).ToList();
+        var needed = secrets.Select(NameOf).Where(name => name.StartsWith($"{names.Path}/", StringComparison.Ordinal));
+
+        var hasTls = secrets.Exists(secret => secret.Name == TaskSecrets.CertificateVariable);
+        if (!hasTls) return new(names, [.. needed.Except(there)], [], containers, there);
+
+        var halfChanged = await LoginCopies.HalfChangedAsync(context, cancellation);
+        IEnumerable<string> ofLogins =
+        [
+            .. await OfOwnUsersAsync(store, names, there, cancellation),
+            .. await OfRescueLoginAsync(store, names, there, cancellation),
+            .. LoginCopies.Missing(names, there, halfChanged).Select(copy => copy.Lost),
+        ];
+        return new(names, [.. needed.Append(names.TlsState).Except(there)], [.. ofLogins], containers, there)
+        {
+            HalfChanged = halfChanged,
+        };
+    }
+
+    public static string NameOf(Secret secret) => secret.ValueFrom.Split(":parameter", 2)[^1];
+
+    /// <summary>Returns the containers of the services' revisions.</summary>
+    public static Task<List<ContainerDefinition>> ContainersAsync(StageContext context, CancellationToken cancellation) =>
+        AwsFailures.Explain(
+            "The services' revisions could not be read", "ecs:Describe*, ecs:List*", () => ReadContainersAsync(context, cancellation));
+
+    private static async Task<List<ContainerDefinition>> ReadContainersAsync(
+        StageContext context, CancellationToken cancellation)
+    {
+        var ecs = context.EcsCluster;
+        var services = await ecs.ServicesAsync(cancellation);
+        var revisions = await SideBySide.ReadAsync(
+            services.Where(service => service.Status == "ACTIVE" && ForeignThings.IsOurs(service, context.Settings.ClusterName)),
+            service => ecs.DefinitionAsync(service.TaskDefinition, cancellation),
+            cancellation);
+        return [.. revisions.SelectMany(revision => revision?.ContainerDefinitions ?? [])];
+    }
+
+    /// <summary>A role with neither a name nor a password is not lost: a deployment makes its first user.</summary>
+    private static async Task<List<string>> OfOwnUsersAsync(
+        SecretStore store, SecretNames names, IReadOnlySet<string> there, CancellationToken cancellation)
+    {
+        var lost = new List<string>();
+        foreach (var (use, _) in ClusterRoles.All)
+        {
+            var pointer = names.ActiveUser(ClusterRoles.Of(use));
+            var user = await store.ReadAsync(pointer, cancellation);
+            var (a, b) = ClusterRoles.Users(use);
+
+            if (user is null && there.Overlaps([names.UserPassword(a), names.UserPassword(b)])) lost.Add(pointer);
+            if (user is not null && !there.Contains(names.UserPassword(user))) lost.Add(names.UserPassword(user));
+        }
+
+        return lost;
+    }
+
+    private static async Task<List<string>> OfRescueLoginAsync(
+        SecretStore store, SecretNames names, IReadOnlySet<string> there, CancellationToken cancellation)
+    {
+        var state = await store.ReadAsync(names.TlsState, cancellation);
+        if (state is null) return [];
+
+        var generation = TlsState.Parse(state).Certificates;
+        var password = RescueLogin.PasswordParameter(names, generation);
+        var isKnownToNodes = there.Contains(RescueLogin.LineParameter(names, generation));
+        return isKnownToNodes && !there.Contains(password) ? [password] : [];
+    }
+}

@@ -1,0 +1,42 @@
+using System.Globalization;
+using Amazon.ECS.Model;
+
+namespace Quorum.Secrets;
+
+/// <summary>Works a deleted <c>tls/state</c> out from the certificates in SSM and from the slots' revisions.</summary>
+internal static class LostTlsState
+{
+    /// <param name="hasNextCa">A rotation is before the end of its second roll.</param>
+    public static TlsState From(LostParameters lost, bool hasNextCa)
+    {
+        var nodes = lost.Containers.Where(container => container.Secrets?.Exists(IsCertificate) == true).ToList();
+        var secrets = nodes.SelectMany(container => container.Secrets).ToList();
+        var generations = secrets
+            .Where(IsCertificate)
+            .Select(secret => Number(LostParameters.NameOf(secret).Split('/')[^3]))
+            .ToList();
+        var trusts = nodes
+            .SelectMany(container => container.Environment ?? [])
+            .Where(variable => variable.Name == "QUORUM_TLS_TRUST")
+            .Select(variable => Number(variable.Value.Split('-')[0]));
+        var https = secrets.Find(secret => secret.Name == "QUORUM_HTTPS_CERT");
+
+        var newest = generations.Max();
+        var state = new TlsState(trusts.Append(newest).Max(), newest)
+        {
+            Https = https is null ? null : LostParameters.NameOf(https).Split('/')[^2],
+        };
+        if (!hasNextCa) return state;
+
+        // The former generation's certificates stay until the second roll has ended.
+        var former = $"{lost.Names.Tls}/{newest - 1}/";
+        var isInSecondRoll = lost.There.Any(name => name.StartsWith(former, StringComparison.Ordinal));
+        return isInSecondRoll
+            ? state with { Step = RotationStep.Certificates }
+            : state with { Step = RotationStep.Trust, Trust = Math.Max(state.Trust, newest + 1) };
+    }
+
+    private static bool IsCertificate(Secret secret) => secret.Name == TaskSecrets.CertificateVariable;
+
+    private static int Number(string text) => int.Parse(text, CultureInfo.InvariantCulture);
+}

@@ -1,0 +1,143 @@
+using Quorum.Cluster;
+using Quorum.Cluster.Deployments;
+using Quorum.Foundation;
+using Quorum.Images;
+using Quorum.Kibana;
+using Quorum.Pipeline;
+using Quorum.Roll;
+using Quorum.Running;
+using Quorum.Secrets;
+using Quorum.Status;
+
+namespace Quorum.Smoke;
+
+/// <summary>Proves that the running cluster is what was asked for.</summary>
+internal record SmokeCommand(string Root, string? Since, bool WriteProbe) : Command
+{
+    /// <summary>The write probe makes an index. So with it, only a dry run may run beside a roll.</summary>
+    public override Effect Effect => WriteProbe ? Effect.ChangesCluster : Effect.Reads;
+
+    /// <summary>Only a test with the write probe is recorded, and only that removes a probe's index.</summary>
+    public override Advice Finish => Advice.To("Smoke").With("--write-probe", "true");
+
+    /// <summary>
+    /// A deployment's test expects what this checkout has, and waits neither for a forecast nor for the drift. Any other
+    /// expects what was deployed.
+    /// </summary>
+    protected virtual bool TestsTheCheckout => false;
+
+    public static SmokeResult? ReadResult(string root, string? path) => ResultFile.Read(
+        root,
+        path,
+        SmokeJson.Default.SmokeResult,
+        "Smoke",
+        smoke => smoke is { ClusterName: not null, Checks: not null }
+            && smoke.Checks.All(check => check?.Name is not null));
+
+    public override void Check() => ReadResult(Root, Since);
+
+    /// <summary>A check that fails has its own remedy, and the probe has removed its index.</summary>
+    public override Task<bool> LeavesWorkAsync(CommandRun run, Exception failure) => Task.FromResult(false);
+
+    /// <exception cref="StageException">A check has failed. The evidence is the <see cref="SmokeResult"/>.</exception>
+    public override Task<StageOutcome> RunAsync(CommandRun run) => TestAndReportAsync(run, WriteProbe);
+
+    public override Task<StageOutcome> PreviewAsync(CommandRun run) => TestAndReportAsync(run, writes: false);
+
+    /// <summary>Returns the digest of the image that must run, or null when any may.</summary>
+    protected virtual string? ExpectedDigest(CommandRun run) => (run.Results.Held?.Image ?? run.Results.Pushed)?.Digest;
+
+    /// <summary>Returns an earlier result to compare with, or null.</summary>
+    protected virtual SmokeResult? Earlier() => ReadResult(Root, Since);
+
+    private async Task<StageOutcome> TestAndReportAsync(CommandRun run, bool writes)
+    {
+        var cluster = TestsTheCheckout ? await run.ClusterAsync() : await run.AnnounceDeployedClusterAsync();
+        var earlier = Earlier();
+        try
+        {
+            var wanted = run.Results.Held?.Version ?? run.Settings.ElasticsearchVersion;
+            if (TestsTheCheckout) return await TestAsync(run, cluster, wanted, earlier, writes);
+
+            var look = new SmokeLook(run, (deployed, version) => TestAsync(run, deployed, version, earlier, writes));
+            return await look.RunAsync(cluster);
+        }
+        finally
+        {
+            // The report shows the cluster before and after a roll.
+            var hasRolled = run.Results.Of<RolledCluster>()?.Report is { Sets.Count: > 0 } or { Created.Count: > 0 };
+            if (hasRolled) run.Results.Keep(await cluster.Status.ReadOrNullAsync(run.Cancellation));
+        }
+    }
+
+    private async Task<StageOutcome> TestAsync(
+        CommandRun run, ProvisionedCluster cluster, string version, SmokeResult? earlier, bool writes)
+    {
+        var digest = ExpectedDigest(run);
+        var (client, expected) = await cluster.Status.ExpectationAsync(digest, run.Cancellation);
+        var writer = writes && run.Settings.WriteProbe
+            ? cluster.Connect(await cluster.LoginAsync(ClusterUse.Deploy, run.Cancellation), client.Nodes)
+            : null;
+
+        // The list is read together with the checks, so that both share one command of the bastion.
+        var endings = new EndingsReader(cluster).ReadAsync(run.Cancellation);
+        var stage = new SmokeStage(client, run.Context.Clock, writer) { LooksOnce = LeavingSlots.AreIn(cluster.Infra) };
+        var result = await stage.TestAsync(expected with { Version = version }, ExpectAgainAsync, run.Progress, run.Cancellation);
+        if (cluster.Kibana is { } kibana)
+            result = result with { Checks = [.. result.Checks, await kibana.CheckAsync(version, run.Cancellation)] };
+
+        // An alarm speaks of the minutes before. So it is only a warning, and is not read after a roll.
+        var alarms = digest is null ? await cluster.Status.AlarmsAsync(run.Cancellation) : [];
+        var doubts = run.Settings.KnownVersions.Doubts(version, run.Context.Clock.Now);
+
+        run.Results.Keep(await endings);
+        var outcome = await JudgeAsync(run, cluster, result, earlier);
+        string[] warnings = [.. doubts, .. alarms.Select(alarm => $"alarm: {alarm}")];
+        foreach (var warning in warnings) outcome = outcome.With(StageOutcome.Warning, warning);
+        outcome = outcome.With([.. (await endings).Facts]);
+        if (alarms.Count > 0)
+            outcome = outcome with { Summary = $"{outcome.Summary}; see the alarms: {Advice.Status}" };
+
+        run.Results.Keep(result);
+        return outcome with { Next = (Remedy)Advice.ListNodes };
+
+        async Task<SmokeExpectation> ExpectAgainAsync()
+        {
+            var (_, now) = await cluster.Status.ExpectationAsync(digest, run.Cancellation);
+            return now with { Version = version };
+        }
+    }
+
+    private static async Task<StageOutcome> JudgeAsync(
+        CommandRun run, ProvisionedCluster cluster, SmokeResult result, SmokeResult? earlier)
+    {
+        try
+        {
+            var outcome = result.Outcome(earlier);
+            var unfinished = new ShapeChange(run.Context, cluster).Unfinished([]);
+            return unfinished is null ? outcome : outcome.With(StageOutcome.Warning, $"being reshaped: {unfinished}");
+        }
+        catch (StageException failed)
+        {
+            var cause = await FindCauseAsync(cluster, run.Cancellation);
+            if (cause is null) throw;
+
+            var message = $"{cause}.{Environment.NewLine}{failed.Message}";
+            throw new StageException(message, cause.Remedy) { Evidence = result };
+        }
+    }
+
+    /// <summary>
+    /// Returns a cause whose remedy replaces those of the checks. During a reshaping theirs would do harm: they clear
+    /// the settings that keep copies and votes off a leaving slot.
+    /// </summary>
+    private static async Task<Problem?> FindCauseAsync(ProvisionedCluster cluster, CancellationToken cancellation)
+    {
+        var lasting = await cluster.Status.LastingProblemAsync(cancellation);
+        if (lasting is not null) return lasting;
+
+        var status = await cluster.Status.ReadOrNullAsync(cancellation);
+        if (status is not { Reshaping: [var what] }) return null;
+        return new($"The cluster is being reshaped: {what}", ShapeChange.FinishIt);
+    }
+}

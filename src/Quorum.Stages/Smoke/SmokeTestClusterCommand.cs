@@ -1,0 +1,21 @@
+using Quorum.Foundation;
+using Quorum.Running;
+
+namespace Quorum.Smoke;
+
+/// <summary>The smoke test as the last stage of Deploy.</summary>
+internal sealed record SmokeTestClusterCommand(string Root, string? Since, bool WriteProbe)
+    : SmokeCommand(Root, Since, WriteProbe)
+{
+    public static StageOutcome Preview { get; } =
+        StageOutcome.Planned("SmokeTestCluster", "would test the cluster after the roll; Smoke tests it as it is");
+
+    public override string DeploysAs => Advice.Deploy.Target;
+
+    protected override bool TestsTheCheckout => true;
+
+    /// <summary>The roll has changed the cluster, so it is tested although a later step has failed.</summary>
+    public override bool RunsAfter(Exception failure) => failure is AfterRollException;
+
+    public override Task<StageOutcome> PreviewAsync(CommandRun run) => Task.FromResult(Preview);
+}

@@ -1,0 +1,142 @@
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+
+namespace Quorum.Snapshots.Choice;
+
+/// <summary>An index that a drill can restore and compare.</summary>
+/// <param name="Stream">The data stream that it backs, or null.</param>
+/// <param name="IsAppendedTo">It is the write index of its data stream.</param>
+internal sealed record DrillSubject(string Index, string? Stream, bool IsAppendedTo, long Count);
+
+/// <summary>Decides what a restore drill restores: one index, and one backing index of a data stream.</summary>
+internal sealed class DrillChoice(
+    ElasticsearchClient client, IReadOnlyList<IndexSettings> indices, IReadOnlyDictionary<string, string[]> streams)
+{
+    /// <summary>This many indices of a kind are counted exactly at a time, and may stand in for each other.</summary>
+    private const int ShortList = 4;
+
+    private readonly Dictionary<string, string> _streamOf = streams
+        .SelectMany(stream => stream.Value, (stream, index) => (Index: index, Stream: stream.Key))
+        .DistinctBy(each => each.Index)
+        .ToDictionary();
+
+    private Dictionary<string, long> RoughCounts { get; init; } = [];
+
+    public static async Task<DrillChoice> ReadAsync(ElasticsearchClient client, CancellationToken cancellation)
+    {
+        var indices = client.IndexSettingsAsync(cancellation);
+        var streams = client.DataStreamsAsync(cancellation);
+        var counts = client.RoughCountsAsync(cancellation);
+        await Task.WhenAll(indices, streams, counts);
+        return new(client, await indices, await streams) { RoughCounts = await counts };
+    }
+
+    /// <summary>Returns false only on a cluster that nobody has written to. A closed index may hold anything.</summary>
+    public async Task<bool> HasDataAsync(CancellationToken cancellation)
+    {
+        foreach (var index in indices.Where(IsUserData).OrderByDescending(index => RoughCounts.GetValueOrDefault(index.Name)))
+        {
+            if (!IsComparable(index) || await ReadAsync(index.Name, cancellation) is { Count: > 0 }) return true;
+        }
+
+        return false;
+    }
+
+    /// <param name="wanted">An index or a data stream. Null chooses among both kinds.</param>
+    /// <returns>A few of each kind, the best first.</returns>
+    /// <exception cref="StageException">The snapshot holds nothing that can be compared.</exception>
+    public async Task<List<DrillSubject>> ChooseAsync(
+        SnapshotInfo snapshot, string? wanted, CancellationToken cancellation)
+    {
+        if (wanted is not null && snapshot.Indices.Contains(wanted))
+            return [SubjectOf(wanted, await client.CountAsync(wanted, cancellation))];
+
+        var holds = $"it holds: {RestoreSelection.Listed(WholeSnapshots.UserNames(snapshot.Indices))}";
+        var isWanted = streams.GetValueOrDefault(wanted ?? "", []).Intersect(snapshot.Indices).ToHashSet();
+        if (wanted is not null && isWanted.Count == 0)
+            throw new StageException(
+                $"Snapshot {snapshot.Snapshot} holds no index {wanted}; {holds}.",
+                $"name one of them, or {Advice.Snapshot} first");
+
+        var meant = indices.Where(index => wanted is null ? IsUserData(index) : isWanted.Contains(index.Name)).ToList();
+        var saved = meant.Where(IsComparable).Select(index => index.Name).Intersect(snapshot.Indices);
+        var best = new List<DrillSubject>();
+        var roughly = InOrder(saved.Select(index => SubjectOf(index, RoughCounts.GetValueOrDefault(index))));
+        foreach (var kind in roughly.GroupBy(each => each.Stream is null)) best.AddRange(await CountAsync(kind, cancellation));
+
+        if (best.Count > 0) return best;
+
+        var unread = meant.Where(index => !IsComparable(index)).Select(index => index.Name).ToList();
+        if (unread.Count > 0 && unread.Count == meant.Count)
+            throw new StageException(
+                "Nothing was restored: a closed or mounted index cannot be compared, and there is no other: "
+                    + $"{RestoreSelection.Listed(unread)}.",
+                $"open one of them, then {Advice.Again}");
+
+        throw new StageException(
+            $"Snapshot {snapshot.Snapshot} holds no index with 1 to {IndexDigest.MostDocuments} documents "
+                + $"that is still there, and no larger one; {holds}.",
+            $"{Advice.Snapshot} takes one of what there is now; then {Advice.Again}");
+    }
+
+    /// <summary>
+    /// An index at rest proves most, and then the largest that has a checksum. A larger one can only be counted, so the
+    /// smallest is enough.
+    /// </summary>
+    internal static List<DrillSubject> InOrder(IEnumerable<DrillSubject> subjects) =>
+    [
+        .. subjects
+            .OrderBy(each => each.Stream is not null)
+            .ThenBy(each => each.Count == 0)
+            .ThenBy(each => each.Count > IndexDigest.MostDocuments)
+            .ThenBy(each => each.IsAppendedTo)
+            .ThenBy(each => Math.Abs(IndexDigest.MostDocuments - each.Count))
+            .ThenBy(each => each.Index, StringComparer.Ordinal),
+    ];
+
+    /// <summary>Returns true while the index is there and open, and is the same one as when the choice was read.</summary>
+    public async Task<bool> IsUnchangedAsync(string index, CancellationToken cancellation)
+    {
+        var before = indices.FirstOrDefault(each => each.Name == index);
+        var now = (await client.IndexSettingsAsync(cancellation)).FirstOrDefault(each => each.Name == index);
+        return now is not null && IsComparable(now) && now["index.uuid"] == before?["index.uuid"];
+    }
+
+    // A closed index cannot be read. A snapshot holds only a reference to a mounted index.
+    private static bool IsComparable(IndexSettings index) => index is { IsClosed: false, IsMounted: false };
+
+    private bool IsUserData(IndexSettings index) => RestoreSelection.IsUserData(StreamOf(index.Name) ?? index.Name);
+
+    private string? StreamOf(string index) => _streamOf.GetValueOrDefault(index);
+
+    /// <returns>The first few that have documents.</returns>
+    private async Task<List<DrillSubject>> CountAsync(IEnumerable<DrillSubject> roughly, CancellationToken cancellation)
+    {
+        foreach (var some in roughly.Chunk(ShortList))
+        {
+            var counted = await Task.WhenAll(some.Select(each => ReadAsync(each.Index, cancellation)));
+            if (InOrder(counted.Where(each => each.Count > 0)) is [_, ..] found) return found;
+        }
+
+        return [];
+    }
+
+    /// <summary>An index that was deleted or closed a moment ago counts as empty.</summary>
+    private async Task<DrillSubject> ReadAsync(string index, CancellationToken cancellation)
+    {
+        try
+        {
+            return SubjectOf(index, await client.CountAsync(index, cancellation));
+        }
+        catch (ElasticsearchException gone) when (gone.Type is "index_not_found_exception" or "index_closed_exception")
+        {
+            return SubjectOf(index, 0);
+        }
+    }
+
+    private DrillSubject SubjectOf(string index, long count)
+    {
+        var stream = StreamOf(index);
+        return new(index, stream, IsAppendedTo: stream is not null && streams[stream][^1] == index, count);
+    }
+}

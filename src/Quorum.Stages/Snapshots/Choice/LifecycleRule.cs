@@ -1,0 +1,69 @@
+using System.Globalization;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Quorum.Elasticsearch;
+
+namespace Quorum.Snapshots.Choice;
+
+/// <summary>What an index lifecycle policy would do next to an index that has just come back.</summary>
+internal enum LifecycleFate
+{
+    Nothing,
+
+    /// <summary>It is the write index again, and is past the policy's greatest age.</summary>
+    RollsOver,
+
+    /// <summary>It was the write index, and has lost the alias that the policy would roll over.</summary>
+    Stalls,
+
+    IsDeleted,
+}
+
+/// <summary>Reads a policy's phases as Elasticsearch applies them to a restored index.</summary>
+internal static partial class LifecycleRule
+{
+    /// <summary>An index that goes within this time would be gone before anybody has looked at it.</summary>
+    public static readonly TimeSpan Soon = TimeSpan.FromHours(1);
+
+    /// <param name="age">Counted from its rollover, or else from its creation.</param>
+    /// <param name="series">The indices of its data stream or rollover alias today, with the write index last.</param>
+    public static LifecycleFate FateOf(IndexSettings index, JsonNode? phases, TimeSpan age, string[] series)
+    {
+        var rollover = phases?["hot"]?["actions"]?["rollover"];
+        if (rollover is not null && !index.IsOn("index.lifecycle.indexing_complete"))
+        {
+            if (!series.Contains(index.Name)) return LifecycleFate.Stalls;
+            if (series[^1] == index.Name)
+                return age >= SpanOf(rollover["max_age"]) ? LifecycleFate.RollsOver : LifecycleFate.Nothing;
+        }
+
+        var deletion = phases?["delete"];
+        if (deletion?["actions"]?["delete"] is null) return LifecycleFate.Nothing;
+
+        var kept = SpanOf(deletion["min_age"]) ?? TimeSpan.Zero;
+        return age + Soon >= kept ? LifecycleFate.IsDeleted : LifecycleFate.Nothing;
+    }
+
+    /// <returns>Null unless it is a time such as <c>30d</c>.</returns>
+    internal static TimeSpan? SpanOf(JsonNode? text)
+    {
+        var time = Time().Match($"{text}");
+        if (!time.Success) return null;
+
+        var unit = time.Groups["unit"].Value switch
+        {
+            "d" => TimeSpan.TicksPerDay,
+            "h" => TimeSpan.TicksPerHour,
+            "m" => TimeSpan.TicksPerMinute,
+            "s" => TimeSpan.TicksPerSecond,
+            "ms" => TimeSpan.TicksPerMillisecond,
+            "micros" => TimeSpan.TicksPerMicrosecond,
+            _ => 1.0 / TimeSpan.NanosecondsPerTick,
+        };
+        var ticks = unit * double.Parse(time.Groups["count"].Value, CultureInfo.InvariantCulture);
+        return TimeSpan.FromTicks(double.ConvertToInteger<long>(ticks));
+    }
+
+    [GeneratedRegex(@"^(?<count>[0-9]+)(?<unit>d|h|m|s|ms|micros|nanos)\z")]
+    private static partial Regex Time();
+}

@@ -1,0 +1,39 @@
+using Quorum.Elasticsearch;
+
+namespace Quorum.Snapshots.Choice;
+
+/// <summary>A read-only index comes back read-only, and then refuses changes of its aliases and settings too.</summary>
+internal static class ReadOnlyBlock
+{
+    private const string Setting = "index.blocks.read_only";
+
+    /// <summary>Makes the change with the block lifted, if the index has it.</summary>
+    public static async Task LiftedAsync(
+        ElasticsearchClient client, IndexSettings index, Func<Task> change, CancellationToken cancellation)
+    {
+        if (!index.IsOn(Setting))
+        {
+            await change();
+            return;
+        }
+
+        await SetAsync(client, index, Setting, "false", cancellation);
+        try
+        {
+            await change();
+        }
+        finally
+        {
+            await SetAsync(client, index, Setting, "true", CancellationToken.None);
+        }
+    }
+
+    /// <param name="value">Null removes the setting.</param>
+    public static Task SetAsync(
+        ElasticsearchClient client,
+        IndexSettings index,
+        string setting,
+        string? value,
+        CancellationToken cancellation) =>
+        client.DefineAsync($"/{Uri.EscapeDataString(index.Name)}/_settings", new() { [setting] = value }, cancellation);
+}

@@ -1,0 +1,121 @@
+using Quorum.Elasticsearch;
+
+namespace Quorum.Snapshots.Choice;
+
+/// <summary>Starts restores so that the <see cref="AliasRule"/> holds.</summary>
+internal sealed class RestoredAliases(
+    ElasticsearchClient client, string repository, RestorePlan plan, Action<string> warn)
+{
+    /// <summary>
+    /// An index that was an alias's write index takes that alias's writes as soon as its restore begins. So it comes
+    /// back with the block of a full disk: clients retry on its 429, and no setting of the team's is overwritten.
+    /// </summary>
+    private const string WriteBlock = "index.blocks.read_only_allow_delete";
+
+    private readonly AliasRule _rule = AliasRule.For(plan);
+
+    private bool HoldsWrites => _rule.OfApplications.Length > 0;
+
+    public async Task StartAsync(RestoreOrder order, CancellationToken cancellation)
+    {
+        if (order.As is not null)
+        {
+            await RestoreAsync(order, cancellation);
+            return;
+        }
+
+        foreach (var names in order.Names.GroupBy(name => _rule.Describe(_rule.MovedFrom(name))))
+        {
+            var part = order with { Names = [.. names] };
+            if (names.Key == "") await StartWithAliasesAsync(part, cancellation);
+            else await StartWithoutAliasesAsync(part, $"today {names.Key}", cancellation);
+        }
+    }
+
+    /// <summary>Takes today's aliases off indices and data streams whose restore has begun, and allows writes.</summary>
+    public async Task SettleAsync(IReadOnlyList<string> names, CancellationToken cancellation)
+    {
+        if (!_rule.HasAny || names.Count == 0 || plan.Request.Prefix != "") return;
+
+        var now = await client.AliasesAsync(cancellation);
+        foreach (var name in names)
+        {
+            var joined = _rule.Joined(name, now);
+            if (joined is []) continue;
+
+            await RemoveAsync(name, joined, cancellation);
+            var aliases = RestoreSelection.Listed(joined);
+            warn($"{name} came back without the alias {aliases}: today {_rule.Describe(joined)}");
+        }
+
+        if (!HoldsWrites) return;
+
+        await ClearArchivedAsync(names, cancellation);
+        await client.ChangeSettingsOfAsync(names, new() { [WriteBlock] = null }, cancellation);
+    }
+
+    /// <summary>
+    /// Elasticsearch refuses a whole call for one alias: for a second write index, or for a name that an index or a
+    /// data stream has today. The names are then tried in halves, so that the others keep their aliases.
+    /// </summary>
+    private async Task StartWithAliasesAsync(RestoreOrder order, CancellationToken cancellation)
+    {
+        try
+        {
+            var blocked = order with { Settings = new() { [WriteBlock] = true } };
+            await RestoreAsync(HoldsWrites ? blocked : order, cancellation);
+        }
+        catch (ElasticsearchException refused) when (IsForAnAlias(refused) && order.Names.Count == 1)
+        {
+            await StartWithoutAliasesAsync(order, $"Elasticsearch refused them: {refused.Reason}", cancellation);
+            return;
+        }
+        catch (ElasticsearchException refused) when (IsForAnAlias(refused))
+        {
+            foreach (var half in order.Names.Chunk((order.Names.Count + 1) / 2))
+                await StartWithAliasesAsync(order with { Names = half }, cancellation);
+            return;
+        }
+
+        // Clients of these aliases fail until this is done, so Ctrl+C waits for it.
+        await SettleAsync(order.Names, CancellationToken.None);
+    }
+
+    private async Task StartWithoutAliasesAsync(RestoreOrder order, string why, CancellationToken cancellation)
+    {
+        await RestoreAsync(order with { Aliases = false }, cancellation);
+        warn($"{RestoreSelection.Listed(order.Names)} came back without aliases, because {why}");
+    }
+
+    private async Task ClearArchivedAsync(IReadOnlyList<string> names, CancellationToken cancellation)
+    {
+        var restored = plan.Indices.Where(index => names.Contains(RestoreSelection.NameOf(index))).Select(index => index.As);
+        var all = await client.IndexSettingsAsync(cancellation);
+        await ArchivedSettings.ClearAsync(client, all.IntersectBy(restored, index => index.Name), warn, cancellation);
+    }
+
+    private async Task RemoveAsync(string name, string[] aliases, CancellationToken cancellation)
+    {
+        try
+        {
+            await ChangeAsync();
+        }
+        catch (ElasticsearchException blocked) when (blocked.Type == "cluster_block_exception")
+        {
+            var index = (await client.IndexSettingsAsync(cancellation)).FirstOrDefault(each => each.Name == name);
+            if (index is null) throw;
+
+            await ArchivedSettings.ClearAsync(client, [index], warn, cancellation);
+            await ReadOnlyBlock.LiftedAsync(client, index, ChangeAsync, cancellation);
+        }
+
+        Task ChangeAsync() => client.RemoveAliasesAsync(name, aliases, cancellation);
+    }
+
+    private static bool IsForAnAlias(ElasticsearchException refused) =>
+        refused.Type is "illegal_state_exception" or "illegal_argument_exception"
+        && refused.Reason.Contains("alias", StringComparison.Ordinal);
+
+    private Task RestoreAsync(RestoreOrder order, CancellationToken cancellation) =>
+        client.RestoreAsync(repository, plan.Snapshot.Snapshot, order, cancellation);
+}

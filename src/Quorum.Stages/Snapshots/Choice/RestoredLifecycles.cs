@@ -1,0 +1,73 @@
+using System.Globalization;
+using System.Text.Json.Nodes;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+
+namespace Quorum.Snapshots.Choice;
+
+/// <summary>Keeps index lifecycle policies from undoing a restore, and says what they will do.</summary>
+internal sealed class RestoredLifecycles(ElasticsearchClient client, IClock clock, Action<string> warn)
+{
+    private const string PolicySetting = "index.lifecycle.name";
+
+    private const string DatesPath =
+        "/*/_ilm/explain?only_managed=true&expand_wildcards=all&filter_path=indices.*.lifecycle_date_millis";
+
+    /// <param name="restored">The settings of the indices that came back under their own names.</param>
+    public async Task SettleAsync(IEnumerable<IndexSettings> restored, CancellationToken cancellation)
+    {
+        var managed = restored.Where(index => !string.IsNullOrEmpty(index[PolicySetting])).ToList();
+        if (managed.Count == 0) return;
+
+        var policies = await client.DefinitionsAsync("/_ilm/policy", cancellation);
+        var dates = await client.DefinitionsAsync(DatesPath, cancellation);
+        var aliases = await client.AliasesAsync(cancellation);
+        var streams = await client.DataStreamsAsync(cancellation);
+
+        foreach (var indices in managed.GroupBy(index => (Policy: index[PolicySetting]!, Fate: FateOf(index))))
+        {
+            var (policy, fate) = indices.Key;
+            if (fate is LifecycleFate.Stalls or LifecycleFate.IsDeleted)
+            {
+                foreach (var index in indices) await RemovePolicyAsync(index, cancellation);
+            }
+
+            var names = RestoreSelection.Listed(indices.Select(index => index.Name));
+            if (fate != LifecycleFate.Nothing) warn(Warning(names, policy, fate));
+        }
+
+        LifecycleFate FateOf(IndexSettings index)
+        {
+            var phases = policies?[index[PolicySetting]!]?["policy"]?["phases"];
+            var ofAlias = aliases.GetValueOrDefault(index["index.lifecycle.rollover_alias"] ?? "", []);
+            var ofStream = streams.Values.FirstOrDefault(backing => backing.Contains(index.Name));
+            return LifecycleRule.FateOf(
+                index, phases, AgeOf(index, dates), ofStream ?? [.. ofAlias.Order(StringComparer.Ordinal)]);
+        }
+    }
+
+    private static string Warning(string names, string policy, LifecycleFate fate) => fate switch
+    {
+        LifecycleFate.RollsOver =>
+            $"the lifecycle policy {policy} will soon roll {names} over, because of its age; no document is lost",
+        LifecycleFate.Stalls =>
+            $"{names} came back without the lifecycle policy {policy}, because it is no longer the write index; "
+                + "delete it yourself when it is no longer needed",
+        _ =>
+            $"{names} came back without the lifecycle policy {policy}, which would delete it at once; "
+                + "delete it yourself when it is no longer needed",
+    };
+
+    private TimeSpan AgeOf(IndexSettings index, JsonObject? dates)
+    {
+        var since = dates?["indices"]?[index.Name]?["lifecycle_date_millis"]?.ToString()
+            ?? index["index.lifecycle.origination_date"]
+            ?? index["index.creation_date"];
+        return long.TryParse(since, NumberStyles.None, CultureInfo.InvariantCulture, out var milliseconds)
+            ? TimeSpan.FromMilliseconds(clock.Now.ToUnixTimeMilliseconds() - milliseconds)
+            : TimeSpan.Zero;
+    }
+
+    private Task RemovePolicyAsync(IndexSettings index, CancellationToken cancellation) => ReadOnlyBlock.LiftedAsync(
+        client, index, () => ReadOnlyBlock.SetAsync(client, index, PolicySetting, null, cancellation), cancellation);
+}

@@ -1,0 +1,72 @@
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+
+namespace Quorum.Snapshots.Choice;
+
+/// <summary>
+/// Keeps a data stream's own retention from undoing a restore. The old indices begin to age anew. The stream's lifecycle
+/// stays on, because without it a stream in use would never roll over or delete again.
+/// </summary>
+internal sealed class RestoredRetentions(ElasticsearchClient client, IClock clock, Action<string> warn)
+{
+    /// <summary>Elasticsearch counts an index's age from this date, or else from its rollover or its creation.</summary>
+    public const string Origin = "index.lifecycle.origination_date";
+
+    private const string OfCluster = "data_streams.lifecycle.retention";
+
+    public async Task SettleAsync(IEnumerable<RestoredIndex> restored, CancellationToken cancellation)
+    {
+        var names = restored.Where(index => index.Stream is not null).Select(index => index.As).ToHashSet();
+        if (names.Count == 0) return;
+
+        var retentions = await RetentionsAsync(cancellation);
+        if (retentions.Count == 0) return;
+
+        var streams = await client.DataStreamsAsync(cancellation);
+        var indices = await client.IndexSettingsAsync(cancellation);
+        foreach (var (stream, retention) in retentions)
+        {
+            // No retention deletes a write index.
+            var older = streams.GetValueOrDefault(stream, []).SkipLast(1).Where(names.Contains);
+            var due = indices.IntersectBy(older, index => index.Name).Where(index => IsDue(index, retention)).ToList();
+            if (due.Count == 0) continue;
+
+            foreach (var index in due) await AgeAnewAsync(index, cancellation);
+            warn($"the retention of {stream} could delete {RestoreSelection.Listed(due.Select(index => index.Name))} at once, "
+                + $"so it now counts from today, and ends {Durations.Day(clock.Now + retention)}");
+        }
+    }
+
+    private async Task<Dictionary<string, TimeSpan>> RetentionsAsync(CancellationToken cancellation)
+    {
+        var settings = await client.SettingsAsync(cancellation);
+        var retentions = new Dictionary<string, TimeSpan>();
+        foreach (var (stream, own) in await client.StreamRetentionsAsync(cancellation))
+        {
+            TimeSpan?[] limits = [LifecycleRule.SpanOf(own) ?? Limit("default"), Limit("max")];
+            if (limits.Min() is { } shortest) retentions[stream] = shortest;
+        }
+
+        return retentions;
+
+        TimeSpan? Limit(string name) => LifecycleRule.SpanOf(
+            settings.Transient.GetValueOrDefault($"{OfCluster}.{name}") ?? settings.Persistent.GetValueOrDefault($"{OfCluster}.{name}"));
+    }
+
+    /// <summary>The rollover's date is left aside, because Elasticsearch does not find it in a renamed stream.</summary>
+    private bool IsDue(IndexSettings index, TimeSpan retention)
+    {
+        var followsAPolicy = !string.IsNullOrEmpty(index["index.lifecycle.name"]) && index["index.lifecycle.prefer_ilm"] != "false";
+        if (followsAPolicy || !long.TryParse(index[Origin] ?? index["index.creation_date"], out var since)) return false;
+
+        return (clock.Now + LifecycleRule.Soon).ToUnixTimeMilliseconds() - since >= retention.TotalMilliseconds;
+    }
+
+    private Task AgeAnewAsync(IndexSettings index, CancellationToken cancellation)
+    {
+        var now = $"{clock.Now.ToUnixTimeMilliseconds()}";
+        return ReadOnlyBlock.LiftedAsync(client, index, SetAsync, cancellation);
+
+        Task SetAsync() => ReadOnlyBlock.SetAsync(client, index, Origin, now, cancellation);
+    }
+}

@@ -1,0 +1,100 @@
+using System.Text.Json.Nodes;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Rollout;
+
+namespace Quorum.Snapshots.Choice;
+
+/// <summary>
+/// The snapshots of a repository. Their indices are read only as far as a choice needs them, the best snapshot first. Until then a
+/// snapshot seems to hold nothing, so no choice falls on it.
+/// </summary>
+internal sealed class SnapshotCatalogue(ElasticsearchClient client, string repository, List<SnapshotContent> all)
+{
+    private const int MostAtOnce = 8;
+
+    private readonly HashSet<string> _read = [];
+
+    /// <summary>The oldest first.</summary>
+    public IReadOnlyList<SnapshotContent> All => all;
+
+    public static async Task<SnapshotCatalogue> ListAsync(ElasticsearchClient client, string repository, CancellationToken cancellation)
+    {
+        var heads = client.SnapshotHeadsAsync(repository, ElasticsearchClient.AllSnapshots, cancellation);
+        return new(client, repository, await heads.Select(Unread).Reverse().ToListAsync(cancellation));
+    }
+
+    /// <summary>Returns the catalogue of the snapshots that had ended before this time. Each shard of those was saved before it.</summary>
+    /// <exception cref="StageException">There is none.</exception>
+    public SnapshotCatalogue Before(DateTimeOffset time)
+    {
+        var ended = all.FindAll(each => each.State is "SUCCESS" or "PARTIAL");
+        var earlier = ended.FindAll(each => each.EndTimeInMillis < time.ToUnixTimeMilliseconds());
+        if (earlier.Count > 0) return new(client, repository, earlier);
+
+        var oldest = ended is [] ? "" : $" The oldest ended at {Day(ended.Min(each => each.EndTimeInMillis))}.";
+        throw new StageException(
+            $"Nothing was changed: no snapshot in {repository} ended before {Durations.Day(time)}.{oldest}",
+            $"check the time and its zone, or look in another repository with --restore-from: {Advice.Docs("restore")}");
+
+        static string Day(long millis) => Durations.Day(DateTimeOffset.FromUnixTimeMilliseconds(millis));
+    }
+
+    /// <summary>Reads what is needed to choose for this request.</summary>
+    /// <param name="until">Only snapshots that had ended by then count. It is in milliseconds since 1970.</param>
+    /// <returns>Those snapshots.</returns>
+    public async Task<List<SnapshotContent>> ForAsync(
+        RestoreRequest request, ElasticsearchVersion oldest, long? until, CancellationToken cancellation)
+    {
+        for (var atOnce = 1; ; atOnce = Math.Min(2 * atOnce, MostAtOnce))
+        {
+            var counted = all.FindAll(each => each.EndTimeInMillis <= (until ?? long.MaxValue));
+            var candidates = RestoreSelection.Candidates(counted, request, oldest);
+            var whole = SnapshotChoice.NeedsAWholeOne(request) ? candidates.Find(each => WholeSnapshots.IsWhole(each, counted)) : null;
+
+            // A witness that is not read yet may show that the snapshot lacks something.
+            var witnesses = whole is null || WholeSnapshots.IsOwn(whole) ? [] : WholeSnapshots.Witnesses(whole, counted, IsUnread);
+            var next = witnesses.Where(IsUnread).Take(MostAtOnce).ToList();
+            if (next is [] && !SnapshotChoice.IsSettled([.. candidates.TakeWhile(each => !IsUnread(each))], counted, request))
+                next = [.. candidates.Where(IsUnread).Take(atOnce)];
+            if (next is []) return counted;
+
+            await ReadAsync(next, cancellation);
+        }
+    }
+
+    /// <summary>Reads these snapshots in their order, until one fits.</summary>
+    public async Task<SnapshotContent?> FirstAsync(
+        IEnumerable<SnapshotContent> inOrder, Func<SnapshotContent, bool> fits, CancellationToken cancellation)
+    {
+        var names = inOrder.Select(each => each.Snapshot).ToList();
+        foreach (var (place, name) in names.Index())
+        {
+            var next = names.Skip(place).Take(Math.Min(place + 1, MostAtOnce));
+            if (!_read.Contains(name)) await ReadAsync([.. next.Select(Named)], cancellation);
+            if (fits(Named(name))) return Named(name);
+        }
+
+        return null;
+    }
+
+    private static SnapshotContent Unread(SnapshotInfo head) => new(head.Snapshot, head.State, [], head.Version)
+    {
+        StartTimeInMillis = head.Started?.ToUnixTimeMilliseconds() ?? 0,
+        EndTimeInMillis = head.Ended?.ToUnixTimeMilliseconds() ?? 0,
+        IncludeGlobalState = !head.LacksGlobalState,
+        Metadata = head.Policy is null ? null : new JsonObject { ["policy"] = head.Policy },
+    };
+
+    private SnapshotContent Named(string name) => all.Find(each => each.Snapshot == name)!;
+
+    private bool IsUnread(SnapshotContent snapshot) => !_read.Contains(snapshot.Snapshot);
+
+    /// <summary>One that was deleted meanwhile goes on holding nothing.</summary>
+    private async Task ReadAsync(List<SnapshotContent> snapshots, CancellationToken cancellation)
+    {
+        var names = snapshots.Select(each => each.Snapshot).Where(_read.Add).ToList();
+        await foreach (var content in client.ContentsOfAsync(repository, string.Join(',', names), cancellation))
+            all[all.FindIndex(each => each.Snapshot == content.Snapshot)] = content;
+    }
+}

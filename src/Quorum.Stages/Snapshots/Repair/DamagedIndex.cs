@@ -1,0 +1,37 @@
+using Quorum.Elasticsearch;
+
+namespace Quorum.Snapshots.Repair;
+
+/// <summary>An index that has lost shards, and the snapshot that has them.</summary>
+/// <param name="Missing">The numbers of the shards that have no primary.</param>
+internal sealed record DamagedIndex(string Name, int Shards, int[] Missing, SnapshotContent Snapshot)
+{
+    /// <summary>The shards that an earlier release has started empty, and has not finished filling.</summary>
+    public int[] Emptied { get; init; } = [];
+
+    /// <summary>
+    /// The nodes with an outdated copy of a missing shard. A person has chosen the snapshot over them.
+    /// </summary>
+    public string[] OutdatedOn { get; init; } = [];
+
+    /// <summary>The data stream whose writes can go past it. Without one, its writers meet its block.</summary>
+    public string? Stream { get; init; }
+
+    /// <summary>Null until the mend is planned.</summary>
+    public MendTime? Time { get; init; }
+
+    /// <summary>The shards that get the snapshot's documents.</summary>
+    public int[] Lost => [.. Missing.Union(Emptied).Order()];
+
+    public int[] Surviving => [.. Enumerable.Range(0, Shards).Except(Lost)];
+
+    /// <summary>The shards that can be read now.</summary>
+    public int[] Readable => [.. Enumerable.Range(0, Shards).Except(Missing)];
+
+    public bool IsAllLost => Missing.Length == Shards;
+
+    /// <summary>Returns a name with shards, such as <c>books[0,2]</c>.</summary>
+    public static string Label(string index, IEnumerable<int> shards) => $"{index}[{string.Join(',', shards)}]";
+
+    public override string ToString() => Label(Name, Lost);
+}

@@ -1,0 +1,36 @@
+using System.Text.Json.Nodes;
+using Quorum.Clients.Elasticsearch;
+
+namespace Quorum.Snapshots.Repair;
+
+/// <summary>Decides whether reading an index's documents and writing them again gives the same index.</summary>
+internal static class Faithfulness
+{
+    /// <returns>Why it does not; null when it does.</returns>
+    public static string? WhyNot(IndexDefinition index)
+    {
+        var source = index.Mappings["_source"];
+        var sourceMode = source?["mode"]?.ToString() ?? index["index.mapping.source.mode"] ?? "stored";
+        var indexMode = index["index.mode"] ?? "standard";
+
+        if ($"{source?["enabled"]}" == "false") return "it keeps no _source";
+        if (IsSet(source?["excludes"]) || IsSet(source?["includes"])) return "its mapping leaves fields out of _source";
+        if (!Is(sourceMode, "stored")) return "it does not store _source as it was written";
+        if (!Is(indexMode, "standard") && !Is(indexMode, "lookup")) return $"it has the mode {indexMode}";
+        if (HasType(index.Mappings, "semantic_text")) return "its semantic_text would be computed again";
+        return null;
+    }
+
+    public static bool HasDenseVectors(IndexDefinition index) => HasType(index.Mappings, "dense_vector");
+
+    private static bool IsSet(JsonNode? fields) => fields is not (null or JsonArray { Count: 0 });
+
+    private static bool Is(string value, string word) => value.Equals(word, StringComparison.OrdinalIgnoreCase);
+
+    private static bool HasType(JsonObject mapping, string type)
+    {
+        if (mapping["type"] is JsonValue own && own.ToString() == type) return true;
+
+        return mapping.Select(part => part.Value).OfType<JsonObject>().Any(part => HasType(part, type));
+    }
+}

@@ -1,0 +1,228 @@
+using Quorum.Clients.Elasticsearch;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Snapshots.Choice;
+
+namespace Quorum.Snapshots.Repair;
+
+/// <summary>
+/// Mends one index, and never deletes it. It blocks writes, proves a copy, and has Elasticsearch restore that onto the
+/// closed index, which keeps its aliases. Every step before that restore can be taken back.
+/// </summary>
+internal sealed class IndexMend(MendSite site, MendStore store, string name, Action<string> warn)
+{
+    private readonly Scratch _scratch = new(site, name);
+
+    private ElasticsearchClient Client => site.Client;
+
+    private OpenMend Open => store.Record.Of(name)!;
+
+    /// <summary>
+    /// Proves the replacement. An interrupted run is begun again, because the index still has all it had.
+    /// </summary>
+    /// <exception cref="StageException">The index must not be replaced.</exception>
+    public async Task PrepareAsync(DamagedIndex index, CancellationToken cancellation)
+    {
+        var today = await Client.DefinitionOfAsync(name, cancellation);
+        var mend = new OpenMend(name, index.Snapshot.Snapshot, index.Lost)
+        {
+            Emptied = index.Emptied,
+            Before = BeforeOf(today),
+        };
+        await store.SaveAsync(mend, cancellation);
+
+        await ClearArchivedAsync(today, cancellation);
+        if (index.Stream is { } stream) await new StreamDetour(site, index, stream, warn).OpenAsync(cancellation);
+
+        await _scratch.DeleteAsync(cancellation);
+        await new ProvedCopy(site, index, today, SettingsOf(today)).RestoreSavedAsync(cancellation);
+
+        await Client.BlockWritesAsync(name, cancellation);
+        if (today.IsClosed && !index.IsAllLost) await Client.OpenIndexAsync(name, cancellation);
+        await RequireAsPlannedAsync(index, cancellation);
+
+        // Clients may have added fields until writes were held.
+        var held = await Client.DefinitionOfAsync(name, cancellation);
+        var replacement = await new ProvedCopy(site, index, held, SettingsOf(held)).CompleteAsync(cancellation);
+
+        await RequireAsPlannedAsync(index, cancellation);
+        await store.SaveAsync(mend with { Replacement = replacement }, cancellation);
+    }
+
+    /// <summary>Restores the proved copy onto the index. This gives up the lost shards.</summary>
+    public async Task ReplaceAsync(CancellationToken cancellation)
+    {
+        var replacement = Open.Replacement!;
+        var today = await Client.DefinitionOfAsync(name, cancellation);
+        var names = await Client.NamesInUseAsync(cancellation);
+        var hasCopy = names.Contains(replacement.Copy);
+        if (!hasCopy) warn($"{replacement.Copy} is gone, so {name} may have settings of {replacement.Snapshot} again");
+
+        var copy = hasCopy ? await Client.DefinitionOfAsync(replacement.Copy, cancellation) : today;
+        var order = SettingsOf(today).InPlace(replacement.Name, name, copy);
+
+        await Client.CloseIndexAsync(name, cancellation);
+        await Client.RestoreIndexAsync(MendSite.Repository, replacement.Snapshot, order, cancellation);
+
+        var dead = DeadFilters();
+        if (dead.Length > 0) warn($"{name} came back without {RestoreSelection.Listed(dead)}, which no node matches");
+    }
+
+    public async Task<bool> HasReplacedAsync(CancellationToken cancellation) =>
+        Open.Replacement is not null && Open.HasReplaced(await Client.DefinitionOfAsync(name, cancellation));
+
+    /// <summary>
+    /// Continues after <see cref="ReplaceAsync"/> of an earlier run, whose restore may have failed since.
+    /// </summary>
+    public async Task ResumeAsync(CancellationToken cancellation)
+    {
+        var today = await Client.DefinitionOfAsync(name, cancellation);
+        if (Open.IsProved) return;
+
+        // Somebody has let clients write again, so the copy says nothing of the index any more.
+        if (!today.RefusesWrites)
+        {
+            warn($"{name} was not compared with its copy, because its write block was lifted meanwhile");
+            await store.SaveAsync(Open with { IsProved = true }, cancellation);
+            return;
+        }
+
+        if (today.IsClosed || !await StartsAsync(cancellation)) await ReplaceAsync(cancellation);
+    }
+
+    /// <summary>
+    /// Compares the index with the proved copy. Only then may clients write, and is the copy deleted.
+    /// </summary>
+    /// <returns>What the index holds now.</returns>
+    public async Task<string> FinishAsync(CancellationToken cancellation)
+    {
+        var mend = Open;
+        var result = $"{mend} is mended";
+        if (!mend.IsProved)
+        {
+            await site.AwaitPrimariesAsync(name, cancellation);
+            result = await CompareAsync(mend, cancellation);
+            await store.SaveAsync(mend with { IsProved = true }, cancellation);
+        }
+
+        await TakeBackAsync(keepsRefill: false, cancellation);
+        return result;
+    }
+
+    /// <summary>Makes the index as open and as writable as it was, and deletes the scratch copies.</summary>
+    /// <param name="keepsRefill">An earlier release's refill stays in the record, for a later run.</param>
+    public async Task TakeBackAsync(bool keepsRefill, CancellationToken cancellation)
+    {
+        var mend = Open;
+        if (mend.Before is { } before) await PutBackAsync(before, cancellation);
+
+        if (keepsRefill && mend.Emptied.Length > 0)
+        {
+            if (mend.Before is not null) await _scratch.DeleteAsync(cancellation);
+            await store.SaveAsync(mend with { Before = null, Replacement = null }, cancellation);
+            return;
+        }
+
+        await _scratch.DeleteAsync(cancellation);
+        await store.RemoveAsync(name, cancellation);
+    }
+
+    /// <summary>Makes the index as open and as writable as it was, also after Ctrl+C. The record stays.</summary>
+    public async Task ReleaseAsync()
+    {
+        var before = store.Record.Of(name)?.Before;
+        if (before is not null) await PutBackAsync(before, CancellationToken.None);
+    }
+
+    private async Task PutBackAsync(IndexBefore before, CancellationToken cancellation)
+    {
+        var names = await Client.NamesInUseAsync(cancellation);
+        if (!names.Contains(name)) return;
+
+        var today = await Client.DefinitionOfAsync(name, cancellation);
+        if (today.Uuid != before.Uuid) return;
+
+        await ClearArchivedAsync(today, cancellation);
+        if (before.WasClosed && !today.IsClosed) await Client.CloseIndexAsync(name, cancellation);
+        if (!before.WasClosed && today.IsClosed) await Client.OpenIndexAsync(name, cancellation);
+        if (!before.RefusedWrites && today.RefusesWrites) await Client.AllowWritesAsync(name, cancellation);
+    }
+
+    private Task ClearArchivedAsync(IndexDefinition today, CancellationToken cancellation)
+    {
+        var settings = today.Settings.ToDictionary(setting => setting.Key, setting => $"{setting.Value}");
+        return ArchivedSettings.ClearAsync(Client, [new(name, settings)], warn, cancellation);
+    }
+
+    /// <summary>An interrupted run may have blocked, opened or closed the index. Its record knows how it was.</summary>
+    private IndexBefore BeforeOf(IndexDefinition today)
+    {
+        var recorded = store.Record.Of(name)?.Before;
+        if (recorded is not null && recorded.Uuid == today.Uuid) return recorded with { History = today.History };
+
+        return new(today.Uuid, today.History, today.IsClosed, today.RefusesWrites);
+    }
+
+    /// <summary>A slot may have left, or a volume may have come back, since the plan was made.</summary>
+    private async Task RequireAsPlannedAsync(DamagedIndex index, CancellationToken cancellation)
+    {
+        var lost = await LostShards.ReadAsync(site, name, cancellation);
+        var hope = lost.Hope();
+        if (hope is not null) throw new StageException($"{hope.What}.", hope.Remedy);
+
+        var hasNewCopy = lost.Outdated.Exists(copy => !index.OutdatedOn.Contains(copy.OutdatedOn));
+        if (hasNewCopy || !lost.Numbers.SequenceEqual(index.Missing))
+            throw new StageException(
+                "The cluster has other copies of its shards than were planned.",
+                $"{Advice.Status} shows the cluster as it is now");
+    }
+
+    private async Task<bool> StartsAsync(CancellationToken cancellation)
+    {
+        try
+        {
+            await site.AwaitPrimariesAsync(name, cancellation);
+            return true;
+        }
+        catch (StageException)
+        {
+            return false;
+        }
+    }
+
+    private async Task<string> CompareAsync(OpenMend mend, CancellationToken cancellation)
+    {
+        var copy = mend.Replacement!.Copy;
+        var primaries = await site.PrimariesAsync(name, cancellation);
+        int[] all = [.. primaries.Select(primary => primary.Shard)];
+
+        var ofCopy = await site.PrimariesAsync(copy, cancellation);
+        if (ofCopy.Count(primary => primary.Serves) < all.Length)
+            warn($"{name} was not compared with its copy, because {copy} is gone or has lost shards");
+        else if (!await new ShardContent(site).AreSameAsync(name, copy, all, cancellation))
+            throw Different(copy);
+
+        var back = await Client.CountInAsync(name, mend.Lost, cancellation);
+        var result = $"{mend} got {Words.Count(back, "document")} back from {mend.Snapshot}";
+        int[] surviving = [.. all.Except(mend.Lost)];
+        if (surviving.Length == 0) return result;
+
+        var kept = await Client.CountInAsync(name, surviving, cancellation);
+        return $"{result}, and its other shards kept their {kept}";
+    }
+
+    private StageException Different(string copy)
+    {
+        var close = Advice.To("Curl", $"/{name}/_close")
+            .With("--curl-method", "POST")
+            .With("--curl-as", "elastic")
+            .With("--confirm", site.ClusterName);
+        return new(
+            $"{name} differs from its proved copy {copy}. That copy stays, and writes are still refused.",
+            $"have it restored once more: {close}, then {Advice.Again}");
+    }
+
+    private MendSettings SettingsOf(IndexDefinition today) => new(today, DeadFilters());
+
+    private string[] DeadFilters() => site.Seen.DeadFilters(site.Seen.Indices.GetValueOrDefault(name));
+}

@@ -1,0 +1,152 @@
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Snapshots.Choice;
+
+namespace Quorum.Snapshots.Repair;
+
+/// <summary>
+/// Decides for each damaged index by itself, so that one which cannot be mended keeps no other from it.
+/// </summary>
+/// <param name="snapshots">All snapshots of the cluster's own repository.</param>
+/// <param name="named">The name of the snapshot that was asked for, or its beginning. Null means the newest.</param>
+internal sealed class MendPlanner(MendSite site, MendRecord record, SnapshotCatalogue snapshots, string? named)
+{
+    /// <summary>With one of these, an index cannot be read or cannot be closed.</summary>
+    private static readonly string[] Blocks = ["index.blocks.read_only", "index.blocks.read", "index.blocks.metadata"];
+
+    private readonly OtherWays _ways = new(site);
+    private readonly MendPlan _plan = new();
+
+    public async Task<MendPlan> PlanAsync(IEnumerable<string> indices, CancellationToken cancellation)
+    {
+        foreach (var index in indices)
+        {
+            var open = record.Of(index);
+            if (open is not null && await IsReplacedAsync(open, cancellation))
+            {
+                _plan.Replaced.Add(open);
+                continue;
+            }
+
+            var left = await TryPlanAsync(index, cancellation);
+            if (left is not null) _plan.Left.Add(left);
+
+            var isMended = _plan.Damaged.Exists(damaged => damaged.Name == index);
+            if (open is not null && !isMended) _plan.Abandoned.Add(open);
+        }
+
+        return _plan;
+    }
+
+    private async Task<bool> IsReplacedAsync(OpenMend open, CancellationToken cancellation)
+    {
+        if (!site.Seen.Indices.ContainsKey(open.Index)) return false;
+
+        // A shard that was lost after clients could write again is a new loss, and needs the newest snapshot.
+        var today = await site.Client.DefinitionOfAsync(open.Index, cancellation);
+        var isLostAnew = site.Seen.Lost.ContainsKey(open.Index) && (open.IsProved || !today.RefusesWrites);
+        if (isLostAnew)
+        {
+            var lost = await LostShards.ReadAsync(site, open.Index, cancellation);
+            if (lost.Searches.Count > 0) return false;
+        }
+
+        return open.HasReplaced(today);
+    }
+
+    /// <returns>Null when the index was added to the plan, or needs no mending.</returns>
+    private async Task<LeftIndex?> TryPlanAsync(string name, CancellationToken cancellation)
+    {
+        if (!site.Seen.Indices.TryGetValue(name, out var settings)) return null;
+
+        var open = record.Of(name);
+        int[] emptied = open is { IsProved: false } ? open.Emptied : [];
+        var lost = await LostShards.ReadAsync(site, name, cancellation);
+        if (lost.Searches.Count == 0 && emptied.Length == 0) return null;
+
+        var hope = lost.Hope();
+        if (hope is not null) return new(name, hope);
+
+        // A snapshot that is younger than an unfinished refill has only the half-filled shard.
+        var wanted = emptied.Length > 0 ? named ?? open!.Snapshot : named;
+        var snapshot = await NewestAsync(settings, wanted, cancellation);
+        var isChosenOverCopy = named is not null && snapshot is not null;
+        if (lost.Outdated.Count > 0 && !isChosenOverCopy) return _ways.Outdated(lost, snapshot);
+        if (snapshot is null && emptied.Length > 0 && named is null) return OtherWays.SnapshotGone(open!);
+        if (snapshot is null) return _ways.Unsaved(lost, named);
+
+        var index = new DamagedIndex(name, snapshot.IndexDetails[name].ShardCount, lost.Numbers, snapshot)
+        {
+            Emptied = emptied,
+            Stream = await StreamDetour.FindAsync(site.Client, settings, cancellation),
+            OutdatedOn = [.. lost.Outdated.Select(copy => copy.OutdatedOn!).Distinct()],
+        };
+        var obstacle = await ObstacleAsync(index, settings, cancellation);
+        if (obstacle is null) _plan.Damaged.Add(index with { Time = MendTime.Of(index, site) });
+        return obstacle;
+    }
+
+    /// <summary>An older snapshot with an index of this name has an earlier index, which was deleted since.</summary>
+    private async Task<SnapshotContent?> NewestAsync(
+        IndexSettings index, string? wanted, CancellationToken cancellation)
+    {
+        _ = long.TryParse(index["index.creation_date"], out var created);
+        var meant = snapshots.All
+            .Where(snapshot => snapshot.EndTimeInMillis >= created && IsMeant(snapshot.Snapshot, wanted))
+            .OrderByDescending(snapshot => snapshot.Snapshot == wanted)
+            .ThenByDescending(snapshot => snapshot.StartTimeInMillis);
+        var newest = await snapshots.FirstAsync(meant, snapshot => HoldsWhole(snapshot, index.Name), cancellation);
+        if (newest is null) return null;
+
+        var detailed = await site.Client.SnapshotContentsAsync(MendSite.Repository, newest.Snapshot, cancellation);
+        var shards = detailed[0].IndexDetails.GetValueOrDefault(index.Name)?.ShardCount;
+        return index["index.number_of_shards"] == $"{shards}" ? detailed[0] : null;
+    }
+
+    private static bool HoldsWhole(SnapshotContent snapshot, string index) =>
+        snapshot.State is "SUCCESS" or "PARTIAL"
+        && snapshot.Indices.Contains(index)
+        && snapshot.Failures.All(failure => failure.Index != index);
+
+    private static bool IsMeant(string snapshot, string? wanted)
+    {
+        if (snapshot.StartsWith(Scratch.Prefix, StringComparison.Ordinal)) return false;
+        if (wanted is null) return true;
+
+        return AskedIndices.Matches(wanted, snapshot) || AskedIndices.Matches($"{wanted.TrimEnd('-')}-*", snapshot);
+    }
+
+    private async Task<LeftIndex?> ObstacleAsync(
+        DamagedIndex index, IndexSettings settings, CancellationToken cancellation)
+    {
+        var block = Blocks.FirstOrDefault(settings.IsOn);
+        if (block is not null) return _ways.Blocked(index.Name, block);
+
+        if (!index.IsAllLost)
+        {
+            var why = Faithfulness.WhyNot(await site.Client.DefinitionOfAsync(index.Name, cancellation));
+            if (why is not null) return await _ways.UnfaithfulAsync(index, why, cancellation);
+            if (site.ByCommands) return await _ways.WithoutTunnelAsync(index, cancellation);
+        }
+
+        var lack = LackOfRoom(index, settings);
+        if (lack is null) return null;
+
+        return new(index.Name, new(
+            $"the copies of {index.Name} do not fit: {lack}",
+            $"add larger volumes, or delete what you can spare: {Advice.Docs("disk-full")}"));
+    }
+
+    /// <summary>Beside surviving shards there are two copies, and else one. Neither has replicas.</summary>
+    private string? LackOfRoom(DamagedIndex index, IndexSettings settings)
+    {
+        // The copies of an interrupted run are deleted first, so their room comes back.
+        if (site.Seen.Names.Contains(Scratch.SavedCopyOf(index.Name))) return null;
+
+        var all = settings.All.ToDictionary();
+        all["index.number_of_replicas"] = index.IsAllLost ? "0" : "1";
+        var copies = new Dictionary<string, IndexSettings> { [index.Name] = new(index.Name, all) };
+        var withCopies = site.Seen with { Indices = copies };
+        return withCopies.Lacks(index.Snapshot, [new(index.Name, index.Name)]).FirstOrDefault();
+    }
+}

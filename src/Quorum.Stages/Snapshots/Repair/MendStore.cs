@@ -1,0 +1,57 @@
+using Amazon.SimpleSystemsManagement;
+using Quorum.Clients.Changes;
+using Quorum.Running;
+using Quorum.Snapshots.Restore;
+
+namespace Quorum.Snapshots.Repair;
+
+/// <summary>
+/// Keeps the <see cref="MendRecord"/> in SSM. Earlier releases noted an unfinished refill in the
+/// <see cref="RestoreRecord"/>; that counts as an open mending too.
+/// </summary>
+internal sealed class MendStore(IAmazonSimpleSystemsManagement ssm, string parameterPath, string clusterUuid)
+{
+    private readonly RecordStore _records = new(ssm, parameterPath);
+    private bool _hasRefills;
+
+    public MendRecord Record { get; private set; } = new(clusterUuid, []);
+
+    /// <param name="hasIndex">Says whether the cluster has an index of that name.</param>
+    public async Task<MendRecord> ReadAsync(Func<string, bool> hasIndex, CancellationToken cancellation)
+    {
+        Record = MendRecord.Parse(await _records.ReadAsync(RecordName.Mend, cancellation), clusterUuid);
+
+        var restore = RestoreRecord.Parse(await _records.ReadAsync(RecordName.Restore, cancellation));
+        var isOurs = restore?.Request?.StartsWith(clusterUuid, StringComparison.Ordinal) == true;
+        if (!isOurs || restore is not { Refilling.Count: > 0 }) return Record;
+
+        _hasRefills = true;
+        foreach (var (index, shards) in restore.Refilling)
+        {
+            // Those releases deleted the copy when the refill was done, and cleared their record only later.
+            var isUnfinished = hasIndex(Scratch.SavedCopyOf(index));
+            if (isUnfinished && Record.Of(index) is null)
+                Record = Record.With(new(index, restore.Snapshot, shards) { Emptied = shards });
+        }
+
+        return Record;
+    }
+
+    /// <returns>True when the restore's record has refills, which it needs no longer.</returns>
+    public async Task<bool> AdoptRefillsAsync(CancellationToken cancellation)
+    {
+        if (_hasRefills) await WriteAsync(Record, cancellation);
+        return _hasRefills;
+    }
+
+    public Task SaveAsync(OpenMend mend, CancellationToken cancellation) => WriteAsync(Record.With(mend), cancellation);
+
+    public Task RemoveAsync(string index, CancellationToken cancellation) =>
+        WriteAsync(Record.Without(index), cancellation);
+
+    private async Task WriteAsync(MendRecord record, CancellationToken cancellation)
+    {
+        await _records.WriteAsync(RecordName.Mend, $"{record}", cancellation);
+        Record = record;
+    }
+}

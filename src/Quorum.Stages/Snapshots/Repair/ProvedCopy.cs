@@ -1,0 +1,124 @@
+using System.Net;
+using System.Text.Json.Nodes;
+using Quorum.Clients.Elasticsearch;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+
+namespace Quorum.Snapshots.Repair;
+
+/// <summary>
+/// Builds and proves what replaces a damaged index, and changes nothing in that index. Surviving shards move only by
+/// snapshot, so they stay the same files. Only the documents of lost shards pass through this machine.
+/// </summary>
+internal sealed class ProvedCopy(MendSite site, DamagedIndex index, IndexDefinition today, MendSettings settings)
+{
+    private readonly Scratch _scratch = new(site, index.Name);
+    private readonly ShardContent _content = new(site);
+
+    /// <summary>Restores the snapshot beside the index. Writes need not be held for this.</summary>
+    /// <exception cref="StageException">The copy differs from the checksum that the snapshot has noted.</exception>
+    public async Task RestoreSavedAsync(CancellationToken cancellation)
+    {
+        var order = settings.ForCopy(index.Name, _scratch.SavedCopy);
+        await _scratch.RestoreAsync(index.Snapshot.Snapshot, order, cancellation);
+
+        var noted = SnapshotChecksums.Noted(index.Snapshot, index.Name);
+        if (noted is null) return;
+
+        var digest = await IndexDigest.ReadUpToAsync(site.Client, order.As, IndexDigest.MostDocuments, cancellation);
+        if (SnapshotChecksums.Text(digest) == noted) return;
+
+        throw new StageException(
+            $"Its copy differs from the checksum in {index.Snapshot.Snapshot}.",
+            $"choose another snapshot with --restore-snapshot: {Advice.Docs("restore")}");
+    }
+
+    /// <summary>
+    /// Makes the replacement. Writes to the index must be held, and its readable shards must be open.
+    /// </summary>
+    /// <exception cref="UnfaithfulCopyException">The documents did not arrive as they were.</exception>
+    public async Task<Replacement> CompleteAsync(CancellationToken cancellation)
+    {
+        if (index.IsAllLost) return await WithTodaysMappingsAsync(cancellation);
+
+        var whole = _scratch.WholeCopy;
+        await _scratch.SnapshotAsync(_scratch.SurvivorsSnapshot, index.Name, index.Missing.Length, cancellation);
+        var order = settings.ForCopy(index.Name, whole) with { IsPartial = true };
+        await _scratch.RestoreAsync(_scratch.SurvivorsSnapshot, order, cancellation);
+
+        foreach (var shard in index.Lost) await RefillAsync(shard, cancellation);
+        var replacement = await SaveAsync(whole, cancellation);
+
+        // This comes last, so that it also finds a write that was under way when the block was set.
+        if (await _content.AreSameAsync(index.Name, whole, index.Surviving, cancellation)) return replacement;
+
+        throw new StageException(
+            "Its other shards changed while they were copied.", $"stop its writers, then {Advice.Again}");
+    }
+
+    private async Task<Replacement> WithTodaysMappingsAsync(CancellationToken cancellation)
+    {
+        var copy = _scratch.SavedCopy;
+        var saved = await site.Client.DefinitionOfAsync(copy, cancellation);
+        if (JsonNode.DeepEquals(saved.Mappings, today.Mappings)) return new(index.Snapshot.Snapshot, index.Name, copy);
+
+        // A restore brings its snapshot's mappings, so today's have to be in a snapshot first.
+        await site.Client.PutMappingsAsync(copy, today.Mappings, cancellation);
+        return await SaveAsync(copy, cancellation);
+    }
+
+    private async Task<Replacement> SaveAsync(string copy, CancellationToken cancellation)
+    {
+        await _scratch.SnapshotAsync(_scratch.ProvedSnapshot, copy, missing: 0, cancellation);
+        return new(_scratch.ProvedSnapshot, copy, copy);
+    }
+
+    private async Task RefillAsync(int shard, CancellationToken cancellation)
+    {
+        var whole = _scratch.WholeCopy;
+        var allowsRounding = site.HidesVectors && Faithfulness.HasDenseVectors(today);
+
+        // A shard that an earlier release has emptied has documents. Those may be newer than the snapshot's, and stay.
+        var present = new HashSet<string>();
+        var expected = await SumAsync(whole, "reading", NotePresent);
+        expected.Add(await SumAsync(_scratch.SavedCopy, "refilling", CopyLackingAsync));
+
+        await site.Client.RefreshAsync(whole, cancellation);
+        var found = await SumAsync(whole, "comparing", Task.FromResult);
+        if (!found.Matches(expected))
+            throw new UnfaithfulCopyException(
+                $"the {expected.Count} documents of shard {shard} were read back as {found.Count}, and not the same");
+
+        Task<ContentSum> SumAsync(string of, string activity, Func<FoundDocument[], Task<FoundDocument[]>> take) =>
+            _content.SumAsync(of, [shard], activity, allowsRounding, take, cancellation);
+
+        Task<FoundDocument[]> NotePresent(FoundDocument[] page)
+        {
+            present.UnionWith(page.Select(document => document.Id));
+            return Task.FromResult(page);
+        }
+
+        async Task<FoundDocument[]> CopyLackingAsync(FoundDocument[] page)
+        {
+            var lacking = Array.FindAll(page, document => !present.Contains(document.Id));
+            if (lacking.Length > 0) await CopyAsync(lacking, cancellation);
+            return lacking;
+        }
+    }
+
+    private async Task CopyAsync(FoundDocument[] documents, CancellationToken cancellation)
+    {
+        try
+        {
+            await site.Client.CopyDocumentsAsync(_scratch.WholeCopy, documents, cancellation);
+        }
+        catch (ElasticsearchException e)
+            when (e.Status is HttpStatusCode.BadRequest or HttpStatusCode.RequestEntityTooLarge)
+        {
+            throw new UnfaithfulCopyException($"today's index refuses documents of the snapshot ({e.Type})");
+        }
+    }
+}
+
+/// <summary>The lost shards' documents cannot be copied as they are.</summary>
+internal sealed class UnfaithfulCopyException(string why) : StageException(why, Advice.Docs("restore"));

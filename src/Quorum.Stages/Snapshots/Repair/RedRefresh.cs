@@ -1,0 +1,38 @@
+using Quorum.Foundation;
+
+namespace Quorum.Snapshots.Repair;
+
+/// <summary>
+/// Refreshes an index that lacks shards. Elasticsearch refreshes the other shards at once, but waits a minute for the
+/// missing ones before it answers. Writes are held meanwhile, so the shards' own counters are asked instead.
+/// </summary>
+internal sealed class RedRefresh(MendSite site, string index)
+{
+    public async Task RunAsync(CancellationToken cancellation)
+    {
+        var before = await site.Client.RefreshCountsAsync(index, cancellation);
+        using var call = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        var answer = site.Client.RefreshRedIndexAsync(index, call.Token);
+        try
+        {
+            await foreach (var _ in site.WaitFor($"the refresh of {index}", Wait.NoLimit).LooksAsync(cancellation))
+            {
+                if (answer.IsCompleted) break;
+
+                var now = await site.Client.RefreshCountsAsync(index, cancellation);
+                if (AreAllRefreshed(before, now)) return;
+            }
+
+            await answer;
+        }
+        finally
+        {
+            await call.CancelAsync();
+            await answer.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    /// <summary>A copy that has moved, or that gives no count, proves nothing.</summary>
+    private static bool AreAllRefreshed(Dictionary<string, long?> before, Dictionary<string, long?> now) =>
+        now.Count > 0 && now.All(copy => copy.Value > before.GetValueOrDefault(copy.Key));
+}

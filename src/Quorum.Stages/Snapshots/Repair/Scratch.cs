@@ -1,0 +1,72 @@
+using System.Security.Cryptography;
+using System.Text;
+using Quorum.Clients.Elasticsearch;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+
+namespace Quorum.Snapshots.Repair;
+
+/// <summary>
+/// The indices and snapshots that the mending of one index makes. Their names follow from the index's, so a later run
+/// finds them, and the mending of another index leaves them alone.
+/// </summary>
+internal sealed class Scratch(MendSite site, string index)
+{
+    public const string Prefix = "quorum-refill-";
+
+    /// <summary>The index as the snapshot has it.</summary>
+    public string SavedCopy => SavedCopyOf(index);
+
+    /// <summary>The index as it is today, with the lost shards filled.</summary>
+    public string WholeCopy => $"{Prefix}{Mark}-whole";
+
+    /// <summary>Holds the shards that have survived.</summary>
+    public string SurvivorsSnapshot => $"{Prefix}{Mark}-survivors";
+
+    /// <summary>Holds the copy that replaces the index.</summary>
+    public string ProvedSnapshot => $"{Prefix}{Mark}-proved";
+
+    private string Mark => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(index)))[..12];
+
+    public static string SavedCopyOf(string index) => Prefix + index;
+
+    /// <summary>Restores an index, and waits for its primaries.</summary>
+    public async Task RestoreAsync(string snapshot, IndexOrder order, CancellationToken cancellation)
+    {
+        await site.Client.RestoreIndexAsync(MendSite.Repository, snapshot, order, cancellation);
+        await site.AwaitPrimariesAsync(order.As, cancellation);
+    }
+
+    /// <param name="missing">How many of the index's shards have no primary.</param>
+    /// <exception cref="StageException">The snapshot lacks other shards too.</exception>
+    public async Task SnapshotAsync(string snapshot, string of, int missing, CancellationToken cancellation)
+    {
+        await site.Client.CreateSnapshotAsync(MendSite.Repository, snapshot, of, cancellation);
+
+        var taken = await new SnapshotWatch(site.Client, site.Clock, site.Progress).EndOfAsync(MendSite.Repository, snapshot, cancellation);
+        if (taken is { State: "SUCCESS" or "PARTIAL" } && taken.FailedShards == missing) return;
+
+        throw new StageException(
+            $"The snapshot of {of} lacks other shards than were planned.",
+            $"{Advice.Status} shows the cluster as it is now");
+    }
+
+    public async Task DeleteAsync(CancellationToken cancellation)
+    {
+        // Deleting a snapshot also ends it, but none can be deleted while an index is restored from it.
+        string[] snapshots = [ProvedSnapshot, SurvivorsSnapshot];
+        string[] copies = [WholeCopy, SavedCopy];
+        var listed = site.Client.SnapshotHeadsAsync(MendSite.Repository, string.Join(',', snapshots), cancellation);
+        var present = await listed.ToListAsync(cancellation);
+        var running = present.FindAll(each => each.IsRunning);
+        foreach (var snapshot in running) await DeleteSnapshotAsync(snapshot, cancellation);
+
+        var names = await site.Client.NamesInUseAsync(cancellation);
+        foreach (var copy in copies.Where(names.Contains)) await site.Client.DeleteIndexAsync(copy, cancellation);
+
+        foreach (var snapshot in present.Except(running)) await DeleteSnapshotAsync(snapshot, cancellation);
+    }
+
+    private Task DeleteSnapshotAsync(SnapshotInfo snapshot, CancellationToken cancellation) =>
+        site.Client.DeleteSnapshotAsync(MendSite.Repository, snapshot.Snapshot, cancellation);
+}

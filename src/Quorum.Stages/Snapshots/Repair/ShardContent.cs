@@ -1,0 +1,88 @@
+using Quorum.Clients.Elasticsearch;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+
+namespace Quorum.Snapshots.Repair;
+
+/// <summary>Reads the documents of shards, to copy and to compare them.</summary>
+internal sealed class ShardContent(MendSite site)
+{
+    /// <summary>
+    /// Shards that a snapshot has moved are only counted above this size. Elasticsearch has checked each of their
+    /// files, and writes are held while they are read.
+    /// </summary>
+    private const long MostCompared = 1_000_000;
+
+    /// <summary>Hands each page to <paramref name="take"/>, which may get a document twice.</summary>
+    /// <param name="take">Returns the documents that count for the sum.</param>
+    public Task<ContentSum> SumAsync(
+        string index,
+        int[] shards,
+        string activity,
+        bool allowsRounding,
+        Func<FoundDocument[], Task<FoundDocument[]>> take,
+        CancellationToken cancellation)
+    {
+        var part = site.HidesVectors ? DocumentPart.VersionAndSourceWithVectors : DocumentPart.VersionAndSource;
+        return SumAsync(new(index, part, shards), activity, allowsRounding, take, cancellation);
+    }
+
+    /// <summary>
+    /// Compares shards of which Elasticsearch has made one from the other's files. It has checked those, so only a write can have made
+    /// a difference, and each write shows in an id or a version.
+    /// </summary>
+    public async Task<bool> AreSameAsync(string index, string other, int[] shards, CancellationToken cancellation)
+    {
+        if (shards.Length == 0) return true;
+
+        await new RedRefresh(site, index).RunAsync(cancellation);
+        await site.Client.RefreshAsync(other, cancellation);
+        var count = await site.Client.CountInAsync(index, shards, cancellation);
+        if (count != await site.Client.CountInAsync(other, shards, cancellation)) return false;
+        if (count > MostCompared) return true;
+        if (site.ByCommands) return await AreSameOnTheBastionAsync(index, other, cancellation);
+
+        return (await VersionsAsync(index)).Matches(await VersionsAsync(other));
+
+        Task<ContentSum> VersionsAsync(string of) =>
+            SumAsync(new(of, DocumentPart.Version, shards), "comparing", allowsRounding: false, Task.FromResult, cancellation);
+    }
+
+    private async Task<ContentSum> SumAsync(
+        DocumentQuery query,
+        string activity,
+        bool allowsRounding,
+        Func<FoundDocument[], Task<FoundDocument[]>> take,
+        CancellationToken cancellation)
+    {
+        var total = await site.Client.CountInAsync(query.Index, query.Shards!, cancellation);
+        var label = DamagedIndex.Label(query.Index, query.Shards!);
+        return await site.Client.ReadDocumentsAsync(query, SumOfAsync, cancellation);
+
+        async Task<ContentSum> SumOfAsync(IAsyncEnumerable<FoundDocument[]> pages)
+        {
+            var sum = new ContentSum(allowsRounding);
+            var (began, read) = (site.Clock.Now, 0L);
+            await foreach (var page in pages)
+            {
+                RunEnd.Current?.Require(site.Clock.Now, TimeSpan.Zero, $"{activity} {label}");
+                var left = read == 0 ? 0 : (site.Clock.Now - began).TotalSeconds * (total - read) / read;
+                site.Progress.Report(new(label, activity, (double)read / Math.Max(1, total), $"{read} of {total} documents")
+                {
+                    Left = left >= 1 ? $"about {Words.Seconds(left)} left" : null,
+                });
+                foreach (var document in await take(page)) sum.Add(document);
+                read += page.Length;
+            }
+
+            return sum;
+        }
+    }
+
+    /// <summary>Without a tunnel only whole indices are replaced, so all shards are meant.</summary>
+    private async Task<bool> AreSameOnTheBastionAsync(string index, string other, CancellationToken cancellation)
+    {
+        var digest = await IndexDigest.ReadUpToAsync(site.Client, index, IndexDigest.MostDocuments, cancellation);
+        return digest == await IndexDigest.ReadUpToAsync(site.Client, other, IndexDigest.MostDocuments, cancellation);
+    }
+}

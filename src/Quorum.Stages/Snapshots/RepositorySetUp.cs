@@ -1,0 +1,61 @@
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+
+namespace Quorum.Snapshots;
+
+/// <summary>Sets up a repository and takes its first snapshot. A deployment does not fail for that: the smoke test judges it.</summary>
+/// <param name="isLocal">A local cluster is usually stopped at night, so an old snapshot there is no sign of a fault.</param>
+internal sealed class RepositorySetUp(ClusterSnapshots snapshots, IClock clock, bool isLocal)
+{
+    /// <summary>The first snapshot in a new bucket copies all data. The cluster's lock is not held for so long.</summary>
+    private static readonly TimeSpan ForFirstBackup = TimeSpan.FromMinutes(10);
+
+    private bool IsBackup => snapshots.Goal.Name == RepositoryGoal.BackupName;
+
+    /// <returns>A fact for the deployment's outcome.</returns>
+    public async Task<KeyValuePair<string, string>> RunAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
+    {
+        var fact = IsBackup ? "Backups" : "Snapshots";
+        try
+        {
+            // The listing begins early, to share one RunCommand with the check of the repository. A changed repository is listed again.
+            var listing = snapshots.NewestHeadAsync(cancellation);
+            var repository = await snapshots.EnsureAsync(progress, cancellation);
+            var found = await (repository.Changed ? snapshots.NewestHeadAsync(cancellation) : listing);
+            var newest = await NewestAsync(found, repository, progress, cancellation);
+            var state = newest is null ? "the first snapshot goes on by itself" : $"newest {newest.Snapshot}";
+            return new(fact, $"{repository.Name} ({repository.Type}), {state}; policy {repository.Policy}");
+        }
+        catch (StageException failed)
+        {
+            progress.Report(new(fact.ToLowerInvariant(), "not set up", Detail: failed.Message));
+            return new(fact, $"not set up: {failed.Message}");
+        }
+    }
+
+    private async Task<SnapshotInfo?> NewestAsync(
+        SnapshotInfo? newest, RepositoryState repository, IProgress<StageProgress> progress, CancellationToken cancellation)
+    {
+        if (newest is null) return await FirstAsync(progress, cancellation);
+
+        // A shorter interval must hold from its first minute on, because the smoke test comes next.
+        var isDue = clock.Now - newest.Ended > snapshots.Goal.Schedule.Every;
+        if (!isDue || !(isLocal || repository.Changed)) return newest;
+
+        return await snapshots.TakeAsync(isLocal ? "local" : "due", null, progress, cancellation);
+    }
+
+    private async Task<SnapshotInfo?> FirstAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
+    {
+        using var patience = new CancellationTokenSource(IsBackup ? ForFirstBackup : Timeout.InfiniteTimeSpan, clock.Timers());
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellation, patience.Token);
+        try
+        {
+            return await snapshots.TakeOrAdoptAsync("first", progress, either.Token);
+        }
+        catch (OperationCanceledException) when (patience.IsCancellationRequested && !cancellation.IsCancellationRequested)
+        {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,119 @@
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Snapshots.Choice;
+
+namespace Quorum.Snapshots.Restore;
+
+/// <summary>Restores indices that the cluster lacks, and waits for their primaries.</summary>
+internal sealed class IndexRestore(
+    ElasticsearchClient client, string repository, RestoreWatch watch, Action<string> warn)
+{
+    /// <summary>An earlier run has corrected the aliases. People may have changed them since.</summary>
+    public bool HasAliases { get; init; }
+
+    /// <summary>The snapshot is another cluster's, which may have had more nodes.</summary>
+    public bool FitsReplicas { get; init; }
+
+    /// <summary>Is called once the aliases are corrected, before the wait for the shards.</summary>
+    public Func<Task> NoteAliasesAsync { get; init; } = () => Task.CompletedTask;
+
+    /// <exception cref="StageException">A shard cannot be restored.</exception>
+    public async Task RunAsync(RestorePlan plan, CancellationToken cancellation)
+    {
+        // An interrupted run may have ended between the start of a restore and the correction of its aliases.
+        var begun = plan.Indices.Except(plan.Pending).Select(RestoreSelection.NameOf).Distinct();
+        if (!HasAliases) await AliasesOf(plan).SettleAsync([.. begun], cancellation);
+
+        await StartPendingAsync(plan, cancellation);
+        var settings = (await client.IndexSettingsAsync(cancellation)).ToDictionary(index => index.Name);
+        await RestartUnplaceableAsync(plan, settings, cancellation);
+        await NoteAliasesAsync();
+
+        var restored = plan.Indices.Select(index => settings.GetValueOrDefault(index.As)).OfType<IndexSettings>();
+        await ArchivedSettings.ClearAsync(client, restored, warn, cancellation);
+        if (FitsReplicas) await SurplusReplicas.RemoveAsync(client, plan.Site, restored, warn, cancellation);
+        await new RestoredLifecycles(client, watch.Clock, warn).SettleAsync(restored, cancellation);
+        await new RestoredRetentions(client, watch.Clock, warn).SettleAsync(plan.Indices, cancellation);
+        WarnOfLoneBackingIndices(plan);
+
+        try
+        {
+            await watch.PrimariesAsync(plan.Indices.Select(index => index.As), cancellation);
+        }
+        catch (StageException)
+        {
+            // An index that never started would keep the cluster red, and so keep Deploy from adding nodes.
+            foreach (var index in await NeverStartedAsync(plan, cancellation))
+                await client.DeleteIndexAsync(index.As, cancellation);
+            throw;
+        }
+    }
+
+    /// <summary>
+    /// Makes one call for each set of dead filters, because a call ignores a setting in all its indices.
+    /// </summary>
+    private async Task StartPendingAsync(RestorePlan plan, CancellationToken cancellation)
+    {
+        var byName = plan.Pending.GroupBy(RestoreSelection.NameOf);
+        var byFilters = byName.GroupBy(indices => string.Join(' ', plan.DeadFilters(indices)));
+        foreach (var group in byFilters)
+        {
+            var names = group.Select(indices => indices.Key).ToArray();
+            await StartAsync(plan, names, plan.DeadFilters(group.First()), cancellation);
+        }
+    }
+
+    /// <summary>
+    /// Deletes and restores again each index whose filters match no node. The snapshot's settings show only after a
+    /// restore has begun, and by then Elasticsearch has given it up, whatever is changed afterwards.
+    /// </summary>
+    private async Task RestartUnplaceableAsync(
+        RestorePlan plan, Dictionary<string, IndexSettings> settings, CancellationToken cancellation)
+    {
+        foreach (var index in await NeverStartedAsync(plan, cancellation))
+        {
+            var dead = plan.Site.DeadFilters(settings.GetValueOrDefault(index.As));
+            if (dead.Length == 0) continue;
+
+            await client.DeleteIndexAsync(index.As, cancellation);
+            await StartAsync(plan, [index.Name], [.. dead.Union(plan.DeadFilters([index]))], cancellation);
+        }
+    }
+
+    private async Task StartAsync(RestorePlan plan, string[] names, string[] dead, CancellationToken cancellation)
+    {
+        var order = plan.Order with { Names = names, Ignored = dead };
+        await AliasesOf(plan).StartAsync(order, cancellation);
+        if (dead.Length == 0) return;
+
+        var filters = RestoreSelection.Listed(dead);
+        warn($"{RestoreSelection.Listed(names)} came back without {filters}, which no node matches");
+    }
+
+    private void WarnOfLoneBackingIndices(RestorePlan plan)
+    {
+        foreach (var index in plan.Indices.Where(index => index.Stream is null && index.As == index.Name))
+        {
+            var stream = RestoreSelection.StreamOf(index.Name);
+            if (stream is null) continue;
+
+            warn($"{index.Name} came back outside the data stream {stream}, so searches of the stream miss it; "
+                + "POST /_data_stream/_modify with add_backing_index puts it in");
+        }
+    }
+
+    private RestoredAliases AliasesOf(RestorePlan plan) => new(client, repository, plan, warn);
+
+    /// <summary>
+    /// Returns the indices of which no shard ever started. They hold nothing, so they are safe to delete.
+    /// </summary>
+    private async Task<List<RestoredIndex>> NeverStartedAsync(RestorePlan plan, CancellationToken cancellation)
+    {
+        var shards = await client.ShardsAsync(cancellation);
+        var primaries = shards.Where(copy => copy.Primary).ToLookup(copy => copy.Index);
+        return [.. plan.Indices.Where(index => index.Stream is null && primaries[index.As].All(HasNeverStarted))];
+
+        static bool HasNeverStarted(ShardCopy copy) =>
+            copy is { State: ShardState.Unassigned, UnassignedReason: "NEW_INDEX_RESTORED" };
+    }
+}

@@ -1,0 +1,58 @@
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+
+namespace Quorum.Snapshots.Restore;
+
+/// <summary>
+/// What a refresh from another cluster deletes first: all of this cluster's data under the names that are asked for. An index
+/// that the other cluster has deleted since the last refresh goes too, or it would keep its aliases.
+/// </summary>
+internal sealed record ReplacedData(IReadOnlyList<string> Indices, IReadOnlyList<string> Streams)
+{
+    public static ReplacedData None { get; } = new([], []);
+
+    public bool IsEmpty => Indices.Count + Streams.Count == 0;
+
+    public IReadOnlyList<string> Names => [.. Indices, .. Streams];
+
+    public IEnumerable<string> Lines => IsEmpty ? [] :
+    [
+        $"  first   stop the shippers of {RestoreSelection.Listed(Names)}: a write makes an index again, and the restore then fails",
+        $"  delete  {Words.List(Names)}, with all their documents",
+    ];
+
+    /// <summary>It changes nothing.</summary>
+    /// <returns>Also the cluster as it will be afterwards.</returns>
+    public static async Task<(ReplacedData Data, RestoreSite Afterwards)> ReadAsync(
+        ElasticsearchClient client, RestoreRequest request, RestoreSite site, CancellationToken cancellation)
+    {
+        var backing = await client.DataStreamsAsync(cancellation);
+        var streams = backing.Keys.Where(IsMeant).Order(StringComparer.Ordinal).ToList();
+        var indices = site.Indices.Keys.Except(backing.Values.SelectMany(names => names)).Where(IsMeant).ToList();
+        HashSet<string> gone = [.. indices, .. streams, .. streams.SelectMany(stream => backing[stream])];
+        gone.UnionWith([.. site.Aliases.Where(alias => gone.IsSupersetOf(alias.Value)).Select(alias => alias.Key)]);
+
+        var sizes = await client.ShardSizesAsync(cancellation);
+        var freed = (await client.ShardsAsync(cancellation))
+            .Where(copy => gone.Contains(copy.Index))
+            .ToLookup(copy => copy.NodeName, copy => sizes.GetValueOrDefault((copy.Index, copy.Shard)));
+        var afterwards = site with
+        {
+            Names = site.Names.Except(gone).ToHashSet(),
+            Indices = site.Indices.Where(index => !gone.Contains(index.Key)).ToDictionary(),
+            Aliases = site.Aliases.Where(alias => !gone.Contains(alias.Key))
+                .ToDictionary(alias => alias.Key, alias => alias.Value.Except(gone).ToArray()),
+            Room = site.Room.ToDictionary(node => node.Key, node => node.Value + freed[node.Key].Sum()),
+        };
+        return (new(indices, streams), afterwards);
+
+        bool IsMeant(string name) =>
+            RestoreSelection.IsUserData(name) && request.Indices.Any(pattern => RestoreSelection.Matches(pattern, name));
+    }
+
+    public async Task DeleteAsync(ElasticsearchClient client, CancellationToken cancellation)
+    {
+        foreach (var stream in Streams) await client.DefineAsync($"/_data_stream/{Uri.EscapeDataString(stream)}", body: null, cancellation);
+        foreach (var some in ElasticsearchClient.InBatches(Indices)) await client.DeleteIndexAsync(some, cancellation);
+    }
+}

@@ -1,0 +1,239 @@
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Snapshots.Choice;
+
+namespace Quorum.Snapshots.Restore;
+
+/// <summary>
+/// Compares a restored index with its original, document by document. It tries the newest whole snapshot first.
+/// When the index has changed since, it takes a new snapshot of it, so that both can be compared exactly.
+/// </summary>
+internal sealed class RestoreComparison(
+    ElasticsearchClient client, ClusterSnapshots snapshots, RepositoryGoal goal, IClock clock)
+{
+    /// <summary>
+    /// Begins the name of each restored index, so that the leftovers of an interrupted drill are found.
+    /// </summary>
+    public const string Prefix = "quorum-restored-";
+
+    private const int Tries = 3;
+
+    /// <summary>Returns false on a cluster that nobody has written to yet, which has nothing to restore.</summary>
+    public async Task<bool> HasDocumentsAsync(CancellationToken cancellation)
+    {
+        var choice = await DrillChoice.ReadAsync(client, cancellation);
+        return await choice.HasDataAsync(cancellation);
+    }
+
+    /// <summary>Returns the first result of <see cref="RunAllAsync"/>. It fails on an empty cluster.</summary>
+    public async Task<Result> RunAsync(
+        string? wanted, IProgress<StageProgress> progress, CancellationToken cancellation)
+    {
+        var results = await RunAllAsync(wanted, mayFindNothing: false, progress, cancellation);
+        return results[0];
+    }
+
+    /// <param name="wanted">An index or a data stream. Null leaves it to <see cref="DrillChoice"/>.</param>
+    /// <param name="mayFindNothing">The result is empty on a cluster that nobody has written to.</param>
+    /// <exception cref="StageException">There is nothing to restore, or a restored index differs.</exception>
+    public async Task<List<Result>> RunAllAsync(
+        string? wanted, bool mayFindNothing, IProgress<StageProgress> progress, CancellationToken cancellation)
+    {
+        try
+        {
+            await RemoveLeftoversAsync(progress, cancellation);
+            var choice = await DrillChoice.ReadAsync(client, cancellation);
+            if (mayFindNothing && !await choice.HasDataAsync(cancellation)) return [];
+
+            var newest = await snapshots.NewestAsync(cancellation)
+                ?? await snapshots.TakeAsync("first", null, progress, cancellation);
+            var results = new List<Result>();
+            foreach (var kind in (await choice.ChooseAsync(newest, wanted, cancellation)).GroupBy(each => each.Stream is null))
+            {
+                if (await ProveOneOfAsync(newest, kind, choice, progress, cancellation) is { } result) results.Add(result);
+            }
+
+            if (results is []) throw new StageException("Each index that the drill chose was deleted meanwhile.", Advice.Again);
+            if (wanted is null || results.Find(result => !result.IsCompared) is not { } busy) return results;
+
+            throw new StageException(
+                $"Index {busy.Index} was written to during each of {Tries} snapshots, so that it cannot be compared with the restored one.",
+                $"choose an index that nobody writes to: {Advice.To("RestoreDrill").With("--drill-index", "NAME")}");
+        }
+        catch (ElasticsearchException e)
+        {
+            throw new StageException(
+                $"The restore drill stopped: {e.Message}", $"{Advice.Again} first removes {Prefix}*", e);
+        }
+    }
+
+    private async Task RemoveLeftoversAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
+    {
+        const string why = "left by an interrupted drill";
+        var indices = client.IndexSettingsAsync(Prefix, cancellation);
+        var taken = client.SnapshotHeadsAsync(goal.Name, "quorum-drill-*", cancellation).ToListAsync(cancellation).AsTask();
+        await Task.WhenAll(indices, taken);
+
+        foreach (var left in await indices)
+        {
+            progress.Report(new(left.Name, "removing", Detail: why));
+            await client.DeleteIndexAsync(left.Name, cancellation);
+        }
+
+        // A drill's snapshot with the global state may be the only one of the whole cluster, so it stays.
+        foreach (var left in (await taken).Where(each => each.LacksGlobalState))
+        {
+            progress.Report(new(left.Snapshot, "removing", Detail: why));
+            await client.DeleteSnapshotAsync(goal.Name, left.Snapshot, cancellation);
+        }
+    }
+
+    /// <summary>The next index stands in for one that goes away during the drill, or that is written to all the time.</summary>
+    /// <returns>Null when all have gone.</returns>
+    private async Task<Result?> ProveOneOfAsync(
+        SnapshotInfo newest,
+        IEnumerable<DrillSubject> subjects,
+        DrillChoice choice,
+        IProgress<StageProgress> progress,
+        CancellationToken cancellation)
+    {
+        Result? uncompared = null;
+        foreach (var subject in subjects)
+        {
+            try
+            {
+                var result = await ProveAsync(newest, subject, progress, cancellation) with { Stream = subject.Stream };
+                if (result.IsCompared) return result;
+
+                uncompared ??= result;
+            }
+            catch (Exception failure) when (failure is StageException or ElasticsearchException)
+            {
+                if (await choice.IsUnchangedAsync(subject.Index, cancellation)) throw;
+
+                progress.Report(new(subject.Index, "left out", Detail: "it was deleted, closed or replaced during the drill"));
+            }
+        }
+
+        return uncompared;
+    }
+
+    private async Task<Result> ProveAsync(
+        SnapshotInfo newest, DrillSubject subject, IProgress<StageProgress> progress, CancellationToken cancellation)
+    {
+        var index = subject.Index;
+        if (subject.Count > IndexDigest.MostDocuments) await RequireRoomAsync(newest, subject, cancellation);
+
+        // A difference proves nothing yet, because the index may have changed since the snapshot.
+        var restored = await RestoredAsync(newest, index, progress, cancellation);
+        if (await LiveAsync(index, progress, cancellation) == restored.Digest)
+            return new(newest.Snapshot, index, restored.Digest, restored.Took);
+
+        for (var attempt = 1; attempt <= Tries; attempt++)
+        {
+            var exact = await CompareWithOwnSnapshotAsync(subject, progress, cancellation);
+            if (exact is not null) return exact with { DiffersFrom = newest.Snapshot };
+        }
+
+        return new(newest.Snapshot, index, restored.Digest, restored.Took) { IsCompared = false };
+    }
+
+    private async Task RequireRoomAsync(SnapshotInfo snapshot, DrillSubject subject, CancellationToken cancellation)
+    {
+        var site = await RestoreSite.ReadAsync(client, cancellation);
+        var content = (await client.SnapshotContentsAsync(goal.Name, snapshot.Snapshot, cancellation)).Single();
+        var lack = site.Lacks(content, [new(subject.Index, subject.Index, subject.Stream)]).FirstOrDefault();
+        if (lack is null) return;
+
+        throw new StageException(
+            $"The drill did not restore {subject.Index}: {lack}.",
+            $"choose a smaller one: {Advice.To("RestoreDrill").With("--drill-index", "NAME")}");
+    }
+
+    /// <returns>Null when the index was written to during the snapshot, and that leaves nothing to compare.</returns>
+    private async Task<Result?> CompareWithOwnSnapshotAsync(
+        DrillSubject subject, IProgress<StageProgress> progress, CancellationToken cancellation)
+    {
+        var index = subject.Index;
+        var before = await LiveAsync(index, progress, cancellation);
+        var own = await snapshots.TakeAsync("drill", index, progress, cancellation);
+        try
+        {
+            var after = await LiveAsync(index, progress, cancellation);
+            if (after != before && !subject.IsAppendedTo) return null;
+
+            var (digest, took) = await RestoredAsync(own, index, progress, cancellation);
+            var result = new Result(own.Snapshot, index, digest, took);
+            if (digest == before || digest == after) return result;
+
+            // A data stream may never be at rest, but it only grows.
+            var isBetween = before.Count <= digest.Count && digest.Count <= after.Count;
+            if (after != before)
+                return isBetween ? result with { Between = $"{before.Count} and {after.Count}" } : null;
+
+            // The index did not change during the snapshot, so a difference means that data was lost or damaged.
+            throw new StageException(
+                $"{index} restored from {own.Snapshot} differs from the original: {digest.Count} documents instead of "
+                    + $"{before.Count}, checksum {digest.Sha256} instead of {before.Sha256}.",
+                "do not rely on this repository's snapshots until the cause is known; "
+                    + $"POST /_snapshot/{goal.Name}/_verify_integrity (8.16 on) checks the whole repository");
+        }
+        finally
+        {
+            await client.DeleteSnapshotAsync(goal.Name, own.Snapshot, CancellationToken.None);
+        }
+    }
+
+    private Task<IndexDigest> LiveAsync(string index, IProgress<StageProgress> progress, CancellationToken cancellation)
+    {
+        progress.Report(new(index, "reading"));
+        return IndexDigest.ReadUpToAsync(client, index, IndexDigest.MostDocuments, cancellation);
+    }
+
+    private async Task<(IndexDigest Digest, TimeSpan Took)> RestoredAsync(
+        SnapshotInfo snapshot, string index, IProgress<StageProgress> progress, CancellationToken cancellation)
+    {
+        // A hidden or a backing index begins with a dot. The restored one must not look like a system index.
+        var name = Prefix + index.TrimStart('.');
+        var started = clock.Now;
+        try
+        {
+            progress.Report(new(name, "restoring", Detail: $"{index} of {snapshot.Snapshot}"));
+            await client.RestoreAsync(goal.Name, snapshot.Snapshot, new([index], name), cancellation);
+
+            // Replicas are copied from the primaries, and prove nothing about the snapshot.
+            await new RestoreWatch(client, clock, progress).PrimariesAsync([name], cancellation);
+            var took = clock.Now - started;
+            return (await IndexDigest.ReadUpToAsync(client, name, IndexDigest.MostDocuments, cancellation), took);
+        }
+        finally
+        {
+            progress.Report(new(name, "removing"));
+            await client.DeleteIndexAsync(name, CancellationToken.None);
+        }
+    }
+
+    /// <param name="DiffersFrom">
+    /// The newest snapshot, if the index has changed since and a new one was compared.
+    /// </param>
+    public sealed record Result(
+        string Snapshot, string Index, IndexDigest Digest, TimeSpan Took, string? DiffersFrom = null)
+    {
+        /// <summary>The data stream that the index backs, or null.</summary>
+        public string? Stream { get; init; }
+
+        /// <summary>The original's counts before and after the snapshot, if nothing else could be compared.</summary>
+        public string? Between { get; init; }
+
+        /// <summary>False when the original was never at rest. Elasticsearch has still checked each restored file.</summary>
+        public bool IsCompared { get; init; } = true;
+
+        public string Proof => this switch
+        {
+            { IsCompared: false } => "not compared, because the original is written to all the time",
+            { Between: not null } => $"between the original's {Between}, which was written to meanwhile",
+            { Digest.Sha256: "" } => "as many as the original, and too many for a checksum",
+            _ => "the same checksum as the original",
+        };
+    }
+}

@@ -1,0 +1,190 @@
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.RegularExpressions;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Roll;
+using Quorum.Settings;
+using Quorum.Snapshots.Restore;
+using Quorum.Stack.Graph;
+
+namespace Quorum.Snapshots;
+
+/// <summary>
+/// Gives access to another cluster's snapshots. They are only read, because two clusters that write to one repository
+/// corrupt it.
+/// </summary>
+public sealed partial class RestoreSource
+{
+    /// <summary>
+    /// Nodes of the embedded AWS see only their own snapshot folder, so they get a copy of the other.
+    /// </summary>
+    private readonly (string From, string To)? _copy;
+
+    /// <exception cref="StageException">The source is unknown, or the nodes may not read it.</exception>
+    public RestoreSource(string from, QuorumSettings settings) : this(from, settings, "--restore-from")
+    {
+    }
+
+    /// <param name="option">The option that gave the source, for advice.</param>
+    internal RestoreSource(string from, QuorumSettings settings, string option)
+    {
+        var place = SourcePlace.Parse(from) ?? throw new StageException($"{from} names no snapshots.", $"give {SourcePlace.Expected}");
+        var path = $"{place.Name}/{place.Folder}";
+        var name = NameOf(from);
+        Key = KeyOf(from);
+        if (settings.Cloud == CloudKind.Aws)
+        {
+            Repository = new(name, "s3", InBucket(place, settings));
+            var bucket = Repository.Settings["bucket"];
+            if (bucket != settings.Infra.SnapshotBucket && !Repository.Settings.ContainsKey("region")) BucketWithoutRegion = bucket;
+            return;
+        }
+
+        if (IsInFolder(place) && place.Name == settings.Infra.Snapshots.Bucket?.Name)
+        {
+            Repository = ReadOnlyFolder(name, RepositoryGoal.LocalBackupPath(BucketOf(place, settings), place.Folder));
+            return;
+        }
+
+        if (IsInFolder(place)) RequireLocalFolder(path, settings);
+        if (place.Folder == "") _copy = (FolderOf(place.Name!, settings, option), Path.Combine(settings.LocalSnapshotFolder, name));
+
+        var location = $"{TaskDefinitionSpec.ContainerSnapshotPath}/{(_copy is null ? path.TrimStart('/') : name)}";
+        Repository = ReadOnlyFolder(name, location);
+    }
+
+    private RestoreSource(RepositoryGoal repository, string key) => (Repository, Key) = (repository, key);
+
+    public RepositoryGoal Repository { get; }
+
+    /// <summary>The bucket, if neither its name nor the person has told its region.</summary>
+    internal string? BucketWithoutRegion { get; }
+
+    /// <summary>Identifies the bucket and the folder.</summary>
+    internal string Key { get; }
+
+    /// <summary>Returns the <see cref="Key"/> of a source, which the nodes need not be able to read.</summary>
+    internal static string KeyOf(string from)
+    {
+        var place = SourcePlace.Parse(from)!;
+        return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{place.Name}/{place.Folder}")))[..12];
+    }
+
+    /// <summary>Returns the name of a source's repository, which cannot hold a slash.</summary>
+    internal static string NameOf(string from)
+    {
+        var place = SourcePlace.Parse(from)!;
+        return IsInFolder(place) ? $"quorum-from-{place.Name}-{KeyOf(from)}" : $"quorum-from-{place.Name ?? place.Folder}";
+    }
+
+    internal RestoreSource In(string region) =>
+        new(Repository with { Settings = Repository.Settings.Concat(RepositoryGoal.InRegion(region)).ToDictionary() }, Key);
+
+    /// <returns>False when it was registered already.</returns>
+    public async Task<bool> OpenAsync(ElasticsearchClient client, CancellationToken cancellation)
+    {
+        if (_copy is { } copy) CopyFolder(copy.From, copy.To);
+
+        var registered = await client.RepositoriesAsync(cancellation);
+        if (registered.Any(Repository.Matches)) return false;
+
+        await client.PutRepositoryAsync(Repository.Name, Repository.Type, Repository.Settings, cancellation);
+        return true;
+    }
+
+    public async Task CloseAsync(ElasticsearchClient client)
+    {
+        try
+        {
+            await client.DeleteRepositoryAsync(Repository.Name, CancellationToken.None);
+            if (_copy is { } copy && Directory.Exists(copy.To)) Directory.Delete(copy.To, recursive: true);
+        }
+        catch (ElasticsearchException)
+        {
+            // Elasticsearch keeps a repository that a running restore or a mounted index reads from.
+        }
+    }
+
+    private static RepositoryGoal ReadOnlyFolder(string name, string location) =>
+        new(name, "fs", new Dictionary<string, string?> { ["readonly"] = "true", ["location"] = location });
+
+    private static bool IsInFolder(SourcePlace place) => place is { Name: not null, Folder: not "" };
+
+    private static void CopyFolder(string from, string to)
+    {
+        foreach (var file in Directory.GetFiles(from, "*", SearchOption.AllDirectories))
+        {
+            var copy = new FileInfo(Path.Combine(to, Path.GetRelativePath(from, file)));
+            copy.Directory!.Create();
+
+            var isCopied = copy.Exists && copy.Length == new FileInfo(file).Length;
+            if (!isCopied) File.Copy(file, copy.FullName, overwrite: true);
+        }
+    }
+
+    private static Dictionary<string, string?> InBucket(SourcePlace place, QuorumSettings settings)
+    {
+        var own = settings.Infra.SnapshotBucket;
+        var isOwn = place.Folder != "" && (place.Name ?? own) == own;
+        var bucket = isOwn ? own : BucketOf(place, settings);
+        var values = new Dictionary<string, string?> { ["readonly"] = "true", ["bucket"] = bucket };
+        if (place.Folder != "") values["base_path"] = place.Folder;
+
+        var region = place.Region ?? Region().Match(bucket).Value;
+        return isOwn || region == "" ? values : values.Concat(RepositoryGoal.InRegion(region)).ToDictionary();
+    }
+
+    private static string BucketOf(SourcePlace place, QuorumSettings settings)
+    {
+        var readable = settings.Infra.RestoreFrom;
+        if (settings.Infra.Snapshots.Bucket is { } backups) readable = [.. readable, $"{backups.Name}/{settings.ClusterName}"];
+
+        var matching = readable.Select(entry => entry.Split('/')[0]).Distinct().Where(IsMeant).Where(MayBeRead).ToList();
+        if (matching.Contains(place.Name!)) return place.Name!;
+        if (matching.Count == 1) return matching[0];
+
+        var from = $"{place.Name}/{place.Folder}".TrimEnd('/');
+        var entry = place.Folder == "" ? "BUCKET (a cluster's is CLUSTER-snapshots-ACCOUNT-REGION)" : from;
+        throw new StageException(
+            $"{from} does not name one of the buckets that the nodes may read: {RestoreSelection.Listed(readable)}.",
+            $"add restoreFrom={entry} to InfraOptions, then as an administrator: {Advice.ProvisionInfra}");
+
+        bool IsMeant(string bucket) => bucket == place.Name || bucket.StartsWith($"{place.Name}-snapshots-", StringComparison.Ordinal);
+
+        bool MayBeRead(string bucket) =>
+            readable.Any(allowed => $"{bucket}/{place.Folder}/".StartsWith($"{allowed.TrimEnd('/')}/", StringComparison.Ordinal));
+    }
+
+    /// <summary>The embedded AWS has no S3, so a folder among the cluster's snapshots stands for the bucket.</summary>
+    private static void RequireLocalFolder(string path, QuorumSettings settings)
+    {
+        var folder = Path.Combine(settings.LocalSnapshotFolder, path);
+        if (Directory.Exists(folder)) return;
+
+        throw new StageException(
+            $"A local cluster cannot reach S3, and has no copy of {path}.",
+            $"copy the snapshots to {Path.GetRelativePath(settings.Root, folder)}, then {Advice.Again}");
+    }
+
+    private static string FolderOf(string cluster, QuorumSettings settings, string option)
+    {
+        var others = Directory.GetDirectories(Path.GetDirectoryName(settings.LocalFolder)!)
+            .Select(folder => settings with { Profile = Path.GetFileName(folder) })
+            .Where(other => other.Profile != settings.Profile && Directory.Exists(other.LocalSnapshotFolder))
+            .ToList();
+        var matching = others.FindAll(other => AppliedGraph.ClusterName(other) == cluster);
+        if (matching.Count == 1) return matching[0].LocalSnapshotFolder;
+
+        var known = others.Select(AppliedGraph.ClusterName).OfType<string>().ToList();
+        var choices = known is [] ? "" : $" Its other clusters with snapshots are {RestoreSelection.Listed(known)}.";
+        var ownFolder = Path.GetRelativePath(settings.Root, settings.LocalSnapshotFolder);
+        var again = Advice.Again.With(option, "moved/");
+        throw new StageException(
+            $"This checkout has no snapshots of a local cluster named {cluster}.{choices}",
+            $"correct the name, or copy that cluster's snapshots to {ownFolder}/moved, then {again}");
+    }
+
+    [GeneratedRegex(@"(?<=-\d{12}-)[a-z]{2}(-[a-z]+)+-\d+\z")]
+    private static partial Regex Region();
+}

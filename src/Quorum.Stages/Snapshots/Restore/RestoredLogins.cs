@@ -1,0 +1,259 @@
+using System.Net;
+using System.Text.Json.Nodes;
+using Quorum.Cluster.Security;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Logins;
+using Quorum.Secrets;
+
+namespace Quorum.Snapshots.Restore;
+
+/// <summary>
+/// A restore of the security feature brings back the snapshot's users and passwords, including the superuser's.
+/// This class makes the logins in SSM work again, and removes Quorum's users that were retired since.
+/// </summary>
+internal sealed class RestoredLogins(
+    SecretStore store,
+    SecretNames names,
+    ClusterLogin superuser,
+    Func<ClusterLogin, ElasticsearchClient> connect,
+    IClock clock)
+{
+    private const string Roles = "/_security/role";
+
+    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
+
+    private readonly ElasticsearchClient _admin = connect(superuser);
+    private IReadOnlyList<NativeUser> _users = [];
+    private JsonObject _roles = [];
+
+    /// <summary>
+    /// The parameter where a person puts the superuser's password of the snapshot's day. The bastion may read it there.
+    /// </summary>
+    private string Former => names.UserPassword("elastic-of-snapshot");
+
+    private Remedy StoreIt =>
+        $"copy that day's elastic-password parameter (aws ssm get-parameter-history) to the SecureString {Former}, "
+        + $"then {Advice.Again}";
+
+    /// <exception cref="StageException">
+    /// Neither the rescue login nor the superuser's password of the snapshot's day is at hand.
+    /// </exception>
+    public async Task RequireWayBackInAsync(CancellationToken cancellation)
+    {
+        if (await WorkingRescueAsync(cancellation) is not null) return;
+
+        if (await store.ReadAsync(Former, cancellation) is null)
+            throw new StageException(
+                "The snapshot may have another password for elastic, which would lock everybody out. "
+                    + "Nothing was changed.",
+                $"{Advice.Deploy} gives the nodes a login that no restore changes\nor {StoreIt}");
+    }
+
+    /// <summary>
+    /// Notes Quorum's users and roles before the restore, because they may be younger than the snapshot.
+    /// </summary>
+    public async Task NoteAsync(CancellationToken cancellation)
+    {
+        if (await IsIndexAwayAsync(cancellation)) return;
+
+        _users = await OursAsync(cancellation);
+        _roles = await _admin.DefinitionsAsync(Roles, cancellation) ?? [];
+    }
+
+    /// <summary>True when the security index has no primary, so that users can be neither read nor changed.</summary>
+    public async Task<bool> IsIndexAwayAsync(CancellationToken cancellation)
+    {
+        var rescue = await WorkingRescueAsync(cancellation);
+        if (rescue is null) return false;
+
+        var shards = await rescue.ShardsAsync(cancellation);
+        return shards
+            .Where(copy => copy.Index.StartsWith(".security-7", StringComparison.Ordinal))
+            .Any(copy => copy is { Primary: true, State: ShardState.Unassigned });
+    }
+
+    /// <summary>
+    /// Gives the superuser its present password, once the security index has started. It does so even when that
+    /// password works: a node may only have it in its cache, while the index holds a retired one.
+    /// </summary>
+    public async Task RegainAsync(CancellationToken cancellation)
+    {
+        var password = await store.ReadAsync(Former, cancellation);
+        var former = password is null
+            ? null
+            : connect(superuser with { PasswordParameter = Former, Password = password });
+        ElasticsearchClient?[] clients = [await RescueAsync(cancellation), _admin, former];
+
+        var present = new SecretInBody(superuser.PasswordParameter, superuser.Password);
+        var wait = new Wait("the restored users to be in force", Limit, Pause, clock);
+        await foreach (var _ in wait.LooksAsync(cancellation))
+        {
+            foreach (var client in clients.OfType<ElasticsearchClient>())
+                if (await WorksAsync(client.ChangePasswordAsync(superuser.User, present, cancellation))) return;
+        }
+
+        throw new StageException(
+            "The restored users are in force, and no password of elastic that SSM has is accepted.",
+            $"{StoreIt}\nif it is lost, elasticsearch-reset-password -u elastic on a node gives one to store there");
+    }
+
+    /// <param name="isOfThisCluster">False when another cluster took the snapshot.</param>
+    /// <param name="isOlderThanSnapshot">Tells that of a parameter.</param>
+    /// <returns>Warnings.</returns>
+    public async Task<IReadOnlyList<string>> PutBackAsync(
+        bool isOfThisCluster, Func<string, Task<bool>> isOlderThanSnapshot, CancellationToken cancellation)
+    {
+        var accounts = new ClusterAccounts(store, names, _admin);
+        var published = await store.NamesAsync(names.Logins, cancellation);
+        var restored = await accounts.ListAsync(cancellation);
+        var strangers = restored.Where(account => !published.Contains(names.Login(account.Name))).ToList();
+
+        var warnings = new List<string>();
+        var people = isOfThisCluster ? await PeopleAsync(isOlderThanSnapshot, cancellation) : [];
+        if (people.Count > 0) warnings.Add($"these people have the password of the snapshot's day: {Words.List(people)}");
+
+        var lacking = await PutBackUsersAsync(accounts.Keys, people, cancellation);
+        if (lacking.Count > 0)
+            warnings.Add($"the snapshot lacks the users {Words.List(lacking)}: repeat the command that made each");
+
+        // An account that still exists has a password in SSM, and has lost only its login's parameter.
+        var left = (await accounts.ListAsync(cancellation)).Select(account => account.Name).ToList();
+        foreach (var stranger in strangers.ExceptBy(left, account => account.Name))
+            warnings.Add(await SettleAsync(accounts, stranger, isOfThisCluster, cancellation));
+
+        // Disabled accounts were not noted if the security index was lost, or if an earlier run had restored it.
+        foreach (var disabled in left.Where(account => published.Contains(names.Disabled(account))))
+            await accounts.DisableAsync(disabled, cancellation);
+
+        await accounts.Keys.AlignAllAsync(cancellation);
+        return [.. warnings, .. accounts.Keys.Warnings];
+    }
+
+    /// <summary>
+    /// Decides about a login that the snapshot has and SSM lacks. Its password of that day no longer works.
+    /// </summary>
+    /// <returns>A sentence that says what became of the login.</returns>
+    private static async Task<string> SettleAsync(
+        ClusterAccounts accounts, Account stranger, bool isOfThisCluster, CancellationToken cancellation)
+    {
+        if (isOfThisCluster || stranger.IsDisabled)
+        {
+            await accounts.RemoveAsync(stranger.Name, cancellation);
+            var fate = isOfThisCluster ? "removed" : "disabled";
+            return $"the login {stranger.Name} was not brought back: it had been {fate}";
+        }
+
+        // This cluster's users.yml may not declare it. If it does, it adopts the login.
+        await accounts.EnsurePasswordAsync(stranger with { Declared = false }, cancellation);
+        var secrets = stranger.Key is { IsWanted: true } ? "password and API key" : "password";
+        return $"{stranger.Name} came from another cluster, with its rights and a new {secrets}: {stranger.Command}";
+    }
+
+    /// <summary>
+    /// Returns the restored users whose password may be one that they chose. SSM has only their first one, which others
+    /// have seen. It is put back only if the login was rotated or made anew since.
+    /// </summary>
+    private async Task<List<string>> PeopleAsync(Func<string, Task<bool>> isOlderThanSnapshot, CancellationToken cancellation)
+    {
+        var people = new List<string>();
+        foreach (var user in await OursAsync(cancellation))
+        {
+            var isPerson = ClusterAccounts.Of([user]) is [{ OwnsPassword: true } or { IsReader: true, Declared: false }];
+            if (isPerson && await isOlderThanSnapshot(names.UserPassword(user.Username))) people.Add(user.Username);
+        }
+
+        return people;
+    }
+
+    /// <param name="people">These users keep the snapshot's password.</param>
+    /// <returns>
+    /// The users that have a password in SSM and are missing in the cluster. They can be missing because an interrupted
+    /// run forgets what it noted.
+    /// </returns>
+    private async Task<IReadOnlyList<string>> PutBackUsersAsync(AccountKeys keys, List<string> people, CancellationToken cancellation)
+    {
+        await PutBackRolesAsync(cancellation);
+
+        // Each login has two users that take turns, and the snapshot may have the other one.
+        var users = _users.Concat(await OursAsync(cancellation)).ToList();
+        var withTwins = users.Concat(users.Select(TwinOf)).DistinctBy(user => user.Username);
+
+        var passwordFolder = names.UserPassword("").TrimEnd('/');
+        var unclaimed = (await store.NamesAsync(passwordFolder, cancellation)).ToHashSet();
+        var retired = new List<string>();
+        foreach (var user in withTwins)
+        {
+            var parameter = names.UserPassword(user.Username);
+            unclaimed.Remove(parameter);
+
+            var password = await store.ReadAsync(parameter, cancellation);
+            if (password is null) retired.Add(user.Username);
+            else if (people.Contains(user.Username)) await _admin.PutUserAsync(user, password: null, cancellation);
+            else await _admin.PutUserAsync(user, new SecretInBody(parameter, password), cancellation);
+        }
+
+        foreach (var user in retired.Intersect(users.Select(user => user.Username)))
+            await keys.DeleteUserAsync(user, cancellation);
+
+        await new ClusterUsers(store, names, new LoginReader(store, names), connect).EnsureAsync(cancellation);
+        return [.. unclaimed.Select(parameter => parameter.Split('/')[^1]).Where(IsTwin)];
+    }
+
+    private async Task PutBackRolesAsync(CancellationToken cancellation)
+    {
+        foreach (var (name, role) in _roles.Where(role => IsOurs(role.Value?["metadata"])))
+        {
+            var body = role!.DeepClone().AsObject();
+            body.Remove("transient_metadata");
+            await _admin.DefineAsync($"{Roles}/{name}", body, cancellation);
+        }
+    }
+
+    public Task ForgetFormerAsync(CancellationToken cancellation) => store.DeleteAsync(Former, cancellation);
+
+    private async Task<ElasticsearchClient?> RescueAsync(CancellationToken cancellation)
+    {
+        var login = await new RescueLogin(store, names).ReadAsync(superuser, cancellation);
+        return login is null ? null : connect(login);
+    }
+
+    /// <returns>Null unless the cluster has a rescue login and accepts it.</returns>
+    private async Task<ElasticsearchClient?> WorkingRescueAsync(CancellationToken cancellation)
+    {
+        var rescue = await RescueAsync(cancellation);
+        if (rescue is null) return null;
+
+        return await WorksAsync(rescue.AuthenticateAsync(cancellation)) ? rescue : null;
+    }
+
+    private async Task<List<NativeUser>> OursAsync(CancellationToken cancellation)
+    {
+        var users = await _admin.UsersAsync([], cancellation);
+        return [.. users.Where(user => IsOurs(user.Metadata) && IsTwin(user.Username))];
+    }
+
+    private static NativeUser TwinOf(NativeUser user)
+    {
+        var otherLetter = user.Username[^1] == 'a' ? 'b' : 'a';
+        return user with { Username = user.Username[..^1] + otherLetter };
+    }
+
+    private static bool IsOurs(JsonNode? metadata) => $"{metadata?["managed_by"]}" == "quorum";
+
+    private static bool IsTwin(string user) => user is [.., '-', 'a' or 'b'];
+
+    private static async Task<bool> WorksAsync(Task call)
+    {
+        try
+        {
+            await call;
+            return true;
+        }
+        catch (ElasticsearchException e) when (e.IsTemporary || e.Status == HttpStatusCode.Unauthorized)
+        {
+            return false;
+        }
+    }
+}

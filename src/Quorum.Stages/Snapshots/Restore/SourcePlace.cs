@@ -1,0 +1,33 @@
+using System.Text.RegularExpressions;
+
+namespace Quorum.Snapshots.Restore;
+
+/// <summary>Where snapshots are, as a person types it: <c>BUCKET/FOLDER/@REGION</c>, or a cluster's name.</summary>
+/// <param name="Name">A bucket or a cluster. Null means this cluster's own bucket.</param>
+/// <param name="Folder">It has no slash at either end, and is empty for the top of the bucket.</param>
+internal sealed partial record SourcePlace(string? Name, string Folder, string? Region)
+{
+    public const string Expected = "a cluster's name, a bucket with its folder and region, "
+        + "e.g. my-backups/prod/@eu-west-1, or a folder of our own bucket, e.g. moved/";
+
+    /// <returns>Null when the text has another form.</returns>
+    public static SourcePlace? Parse(string text)
+    {
+        var match = Form().Match(text);
+        if (!match.Success) return null;
+
+        var name = match.Groups["name"].Value;
+        if (text == $"{name}/") return new(Name: null, Folder: name, Region: null);
+
+        var folders = match.Groups["folder"].Captures.Select(folder => folder.Value).ToList();
+        if (folders.Exists(folder => folder is "." or "..")) return null;
+
+        var region = match.Groups["region"];
+        return new(name, string.Join('/', folders), region.Success ? region.Value : null);
+    }
+
+    [GeneratedRegex(
+        @"^(s3://)?(?<name>[a-z0-9][a-z0-9_.-]{0,62})(/(?<folder>[A-Za-z0-9_.=-]{1,255}))*/?"
+        + @"(@(?<region>[a-z]{2}(-[a-z]+)+-[0-9]+))?\z")]
+    private static partial Regex Form();
+}

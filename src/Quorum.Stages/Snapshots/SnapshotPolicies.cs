@@ -1,0 +1,110 @@
+using Quorum.Elasticsearch;
+using Quorum.Infra.Config;
+
+namespace Quorum.Snapshots;
+
+/// <summary>
+/// Keeps the lifecycle policies of one repository. Snapshots thin out with age: frequent ones stay for two days, nightly ones
+/// for five weeks at most, and monthly ones after that.
+/// </summary>
+internal sealed class SnapshotPolicies(ElasticsearchClient client, RepositoryGoal goal)
+{
+    private const int FrequentDays = 2, MostNightlyDays = 35;
+
+    /// <summary>A policy that no longer runs still deletes its snapshots when they expire.</summary>
+    private const string Never = "0 0 0 1 1 ? 2099";
+
+    private static readonly string[] Kinds = ["frequent", "nightly", "monthly"];
+
+    private bool IsOfBackup => goal.Name == RepositoryGoal.BackupName;
+
+    private SnapshotSchedule Schedule => goal.Schedule;
+
+    /// <summary>Returns true for the name of one of Quorum's policies, in either repository.</summary>
+    public static bool IsOwn(string policy) => IdsOf(RepositoryGoal.DefaultName).Concat(IdsOf(RepositoryGoal.BackupName)).Contains(policy);
+
+    /// <summary>The policies that run, the most frequent first. They start at different minutes, so that they seldom overlap.</summary>
+    public IEnumerable<SlmPolicyInfo> Wanted()
+    {
+        var (minute, hour) = IsOfBackup ? (10, 2) : (5, 1);
+        var every = Schedule.Every;
+        var frequent = every.TotalHours < 1 ? $"0 {minute}/{every.Minutes} * * * ?" : $"0 {minute} 0/{every.Hours} * * ?";
+        if (!Schedule.IsNightly) yield return Policy("frequent", frequent, FrequentDays);
+
+        yield return Policy("nightly", $"0 30 {hour} * * ?", Math.Min(Schedule.Days, MostNightlyDays)) with
+        {
+            MaxCount = RepositoryGoal.Nightly.MaxCount,
+        };
+        if (Schedule.Days > MostNightlyDays) yield return Policy("monthly", $"0 45 {hour} 1 * ?", Schedule.Days) with { MinCount = 0 };
+    }
+
+    /// <summary>Sets the policies where they differ. A restore of another cluster's global state may have brought that cluster's.</summary>
+    /// <returns>The policies in words, and whether one was changed.</returns>
+    public async Task<(string Text, bool IsChanged)> EnsureAsync(IReadOnlyList<SlmPolicyInfo> present, CancellationToken cancellation)
+    {
+        var wanted = Wanted().ToList();
+        var isChanged = false;
+        foreach (var policy in wanted) isChanged |= await PutIfOtherAsync(policy, present, cancellation);
+
+        foreach (var kind in Kinds.Where(kind => wanted.TrueForAll(policy => policy.Id != IdOf(kind))))
+            isChanged |= await RetireAsync(kind, present, cancellation);
+
+        if (goal.IsTheOnlyOne) isChanged |= await DropBackupAsync(present, cancellation);
+
+        var failures = present.IntersectBy(wanted.Select(policy => policy.Id), policy => policy.Id).Select(policy => policy.LastFailure);
+        var failure = failures.OfType<string>().Take(isChanged ? 0 : 1).Select(message => $"last failure: {message}");
+        return (string.Join("; ", wanted.Select(Describe).Concat(failure)), isChanged);
+    }
+
+    private static IEnumerable<string> IdsOf(string repository) => Kinds.Select(kind => $"{repository}-{kind}");
+
+    private static string Describe(SlmPolicyInfo policy)
+    {
+        var counts = policy.MaxCount > 0 ? $" ({policy.MinCount} to {policy.MaxCount})" : "";
+        return $"{policy.Id}, {policy.Schedule}, kept {policy.ExpireAfter}{counts}";
+    }
+
+    private string IdOf(string kind) => $"{(IsOfBackup ? RepositoryGoal.BackupName : RepositoryGoal.DefaultName)}-{kind}";
+
+    private SlmPolicyInfo Policy(string kind, string schedule, int days) => RepositoryGoal.Nightly with
+    {
+        Id = IdOf(kind),
+        Name = $"<{IdOf(kind)}-{{now/d}}>",
+        Schedule = schedule,
+        Repository = goal.Name,
+        ExpireAfter = $"{days}d",
+        MaxCount = 0,
+    };
+
+    private async Task<bool> PutIfOtherAsync(SlmPolicyInfo wanted, IReadOnlyList<SlmPolicyInfo> present, CancellationToken cancellation)
+    {
+        if (present.Any(policy => policy with { LastFailure = null } == wanted)) return false;
+
+        await client.PutSlmPolicyAsync(wanted, cancellation);
+        return true;
+    }
+
+    /// <summary>Elasticsearch never deletes the snapshots of a deleted policy, so the policy stays until they have expired.</summary>
+    private async Task<bool> RetireAsync(string kind, IReadOnlyList<SlmPolicyInfo> present, CancellationToken cancellation)
+    {
+        var idle = Policy(kind, Never, kind == "frequent" ? FrequentDays : Schedule.Days) with { MinCount = 0 };
+        if (present.All(policy => policy.Id != idle.Id)) return false;
+
+        if (await client.SnapshotHeadsAsync(goal.Name, $"{idle.Id}-*", cancellation).AnyAsync(cancellation))
+            return await PutIfOtherAsync(idle, present, cancellation);
+
+        await client.DefineAsync($"/_slm/policy/{idle.Id}", body: null, cancellation);
+        return true;
+    }
+
+    /// <summary>The snapshots stay in the bucket. The policies go last, because they show that the repository was Quorum's.</summary>
+    private async Task<bool> DropBackupAsync(IReadOnlyList<SlmPolicyInfo> present, CancellationToken cancellation)
+    {
+        var former = IdsOf(RepositoryGoal.BackupName).Intersect(present.Select(policy => policy.Id)).ToList();
+        if (former is []) return false;
+
+        await client.DeleteRepositoryAsync(RepositoryGoal.BackupName, cancellation);
+        foreach (var id in former) await client.DefineAsync($"/_slm/policy/{id}", body: null, cancellation);
+        return true;
+    }
+}

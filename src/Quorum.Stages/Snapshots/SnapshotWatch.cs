@@ -1,0 +1,60 @@
+using Quorum.Clients.Elasticsearch;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+
+namespace Quorum.Snapshots;
+
+/// <summary>Follows a snapshot to its end. It waits as long as bytes are copied, because a first snapshot may take a day.</summary>
+internal sealed class SnapshotWatch(ElasticsearchClient client, IClock clock, IProgress<StageProgress> progress)
+{
+    private static readonly TimeSpan StallLimit = TimeSpan.FromHours(2), ListedWithin = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan ShortestLook = TimeSpan.FromMilliseconds(250), LongestLook = TimeSpan.FromSeconds(10);
+
+    /// <summary>The question for the bytes goes to every data node, and most snapshots have ended before it is asked.</summary>
+    private static readonly TimeSpan CountAfter = TimeSpan.FromSeconds(10);
+
+    /// <exception cref="StageException">It has copied nothing for a long time.</exception>
+    public async Task<SnapshotInfo> EndOfAsync(string repository, string name, CancellationToken cancellation)
+    {
+        SnapshotInfo? seen = null;
+        var meter = new CopyMeter(clock);
+        var wait = new Wait($"the snapshot {name}", StallLimit, Wait.Growing(ShortestLook, LongestLook), clock);
+        await foreach (var waited in wait.LooksAsync(cancellation))
+        {
+            // Most snapshots have ended by the second look. The indices of one that takes long are read only at its end.
+            var isLong = waited >= CountAfter;
+            if (isLong) seen = await client.SnapshotHeadsAsync(repository, name, cancellation).FirstOrDefaultAsync(cancellation);
+            if (!isLong || seen is { IsRunning: false })
+                seen = (await client.SnapshotsAsync(repository, name, cancellation)).SingleOrDefault();
+
+            var step = new StageProgress($"snapshot {name}", seen?.State.ToLowerInvariant() ?? "starting");
+            if (isLong && seen is { IsRunning: true } && await RunningAsync(name, cancellation) is { } running)
+            {
+                wait.NoteWork((running.Copied, running.Unsaved?.Count));
+                step = meter.Describe(step, running.Copied, running.Bytes);
+            }
+
+            progress.Report(step);
+            if (seen is { IsRunning: false }) return seen;
+            if (seen is null && waited > ListedWithin)
+                throw new StageException($"Snapshot {repository}/{name} is not listed.", Advice.Again);
+        }
+
+        throw new StageException(
+            $"Snapshot {repository}/{name} is {seen?.State}, and has copied nothing for {Words.Span(StallLimit)}.",
+            $"GET /_snapshot/{repository}/{name}/_status shows which shards; then {Advice.Snapshot}");
+    }
+
+    private async Task<RunningSnapshot?> RunningAsync(string name, CancellationToken cancellation)
+    {
+        try
+        {
+            return (await client.RunningSnapshotsAsync(cancellation)).FirstOrDefault(each => each.Name == name);
+        }
+        catch (ElasticsearchException busy) when (busy.IsTemporary)
+        {
+            // One slow data node fails this question, but not the snapshot.
+            return null;
+        }
+    }
+}

@@ -1,0 +1,86 @@
+using Quorum.Clients.Aws;
+using Quorum.Cluster;
+using Quorum.Foundation;
+using Quorum.Infra.Config;
+using Quorum.Running;
+using Quorum.Settings;
+using Quorum.Snapshots.Restore;
+
+namespace Quorum.Snapshots;
+
+/// <summary>Finds the repository that a person means. It asks only the bucket, so the cluster that wrote there may be gone.</summary>
+/// <param name="option">The option that gave the source, for advice.</param>
+internal sealed class SourceFinder(CommandRun run, string option)
+{
+    /// <summary>Stands for this cluster's folder in the profile's backup bucket.</summary>
+    private const string Backup = "backup";
+
+    private QuorumSettings Settings => run.Settings;
+
+    /// <exception cref="StageException">The source is unknown or ambiguous, or the nodes may not read it.</exception>
+    public async Task<RestoreSource> FindAsync(string from)
+    {
+        if (Settings.Infra.Snapshots.Bucket is { } bucket && ClusterMeantBy(from, bucket) is { } cluster)
+            from = await OnlyFolderAsync(bucket, cluster);
+
+        var source = new RestoreSource(from, Settings, option);
+        if (source.BucketWithoutRegion is not { } name) return source;
+
+        using var s3 = run.Context.Aws.Signed("s3");
+        var region = await ForeignBucket.RegionOfAsync(s3, name, run.Cancellation);
+        return region is null || region == Settings.Region ? source : source.In(region);
+    }
+
+    private string? ClusterMeantBy(string from, BackupBucket bucket)
+    {
+        if (from == Backup) return Settings.ClusterName;
+
+        var place = SourcePlace.Parse(from);
+        var isOfOneCluster = place is { Folder: not "" } && place.Name == bucket.Name && !place.Folder.Contains('/');
+        return isOfOneCluster ? place!.Folder : null;
+    }
+
+    /// <summary>Each cluster that was ever formed under a name has a folder. Only a person knows which of several has the data.</summary>
+    private async Task<string> OnlyFolderAsync(BackupBucket bucket, string cluster)
+    {
+        var folders = (await FoldersAsync(bucket, cluster)).OrderByDescending(folder => folder.Value).ToList();
+        if (folders is [var only]) return SourceOf(only.Key);
+        if (folders is [])
+            throw new StageException(
+                $"{bucket.Name} has no backup of a cluster named {cluster}.", $"check the name and backupBucket: {Advice.Docs("backups")}");
+
+        var uuid = await run.Context.Store.ReadBootstrappedAsync(run.Cancellation);
+        var own = BackupBucket.FolderStart(Settings.ClusterName, Settings.AccountId, Settings.Region) + uuid;
+        var lines = folders.Select(folder => $"{Environment.NewLine}  {folder.Key}: last written {Durations.Day(folder.Value)}"
+            + (IsOwn(folder.Key) ? ", by this cluster" : ""));
+        var choices = folders.OrderBy(folder => IsOwn(folder.Key)).Select(folder => Choice(folder.Key));
+        throw new StageException(
+            $"Nothing was changed: {bucket.Name} has the backups of {folders.Count} clusters named {cluster}:{string.Concat(lines)}",
+            Remedy.Join(choices));
+
+        bool IsOwn(string folder) => folder == own;
+
+        string SourceOf(string folder) => $"{bucket.Name}/{folder}/@{bucket.Region}";
+
+        Remedy Choice(string folder) =>
+            $"from {(IsOwn(folder) ? "this cluster's own" : "another cluster's")}: {Advice.Again.With(option, SourceOf(folder))}";
+    }
+
+    private async Task<Dictionary<string, DateTimeOffset>> FoldersAsync(BackupBucket bucket, string cluster)
+    {
+        if (Settings.Cloud == CloudKind.Local) return LocalFolders(Path.Combine(Settings.LocalBackupFolder, bucket.Name), cluster);
+
+        using var s3 = run.Context.Aws.S3In(bucket.Region);
+        return await AwsFailures.Explain(
+            $"The folders of {bucket.Name} could not be listed",
+            "s3:ListBucket, also in the bucket's policy",
+            () => new ForeignBucket(s3, bucket.Name).RepositoriesInAsync(cluster, run.Cancellation));
+    }
+
+    private static Dictionary<string, DateTimeOffset> LocalFolders(string bucket, string cluster)
+    {
+        var parent = new DirectoryInfo(Path.Combine(bucket, cluster));
+        var folders = parent.Exists ? parent.GetDirectories() : [];
+        return folders.ToDictionary(folder => $"{cluster}/{folder.Name}", folder => new DateTimeOffset(folder.LastWriteTimeUtc));
+    }
+}

@@ -1,0 +1,66 @@
+using System.Xml.Linq;
+using Amazon.EC2;
+using Amazon.EC2.Model;
+using Amazon.Runtime;
+using Quorum.Clients.Aws;
+using static Quorum.Clients.Aws.QueryCall;
+
+namespace Quorum.Stack.Balancer;
+
+/// <param name="Zones">The zone of each of its subnets, by the subnet's id.</param>
+internal sealed record FoundBalancer(string Arn, IReadOnlyDictionary<string, string> Zones);
+
+/// <summary>Reads and sets a load balancer's subnets. <see cref="AwsFailures"/> classifies each failure.</summary>
+internal sealed class BalancerClient(Func<string, HttpClient> signed, IAmazonEC2 ec2, CancellationToken cancellation)
+{
+    private const string Service = "elasticloadbalancing", ApiVersion = "2015-12-01";
+
+    private static readonly string[] Disconnected = ["deleted", "rejected", "failed", "expired"];
+
+    /// <returns>Null when the account has no balancer of this name.</returns>
+    public async Task<FoundBalancer?> FindAsync(string name)
+    {
+        var answer = await CallAsync("DescribeLoadBalancers", [new("Names.member.1", name)]);
+        if (Find(answer, "LoadBalancerArn") is not { } arn) return null;
+
+        var zones = Find(answer, "AvailabilityZones")?.Elements() ?? [];
+        return new(arn.Value, zones.ToDictionary(zone => Text(zone, "SubnetId")!, zone => Text(zone, "ZoneName") ?? ""));
+    }
+
+    public Task<XElement?> SetSubnetsAsync(string arn, IEnumerable<string> subnets)
+    {
+        var members = subnets.Select((id, index) => KeyValuePair.Create($"Subnets.member.{index + 1}", id));
+        return CallAsync("SetSubnets", [new("LoadBalancerArn", arn), .. members]);
+    }
+
+    /// <summary>Returns the ids of the VPC endpoints that are connected to an endpoint service.</summary>
+    public async Task<List<string>> EndpointsOfAsync(string serviceId)
+    {
+        // One page has 1000 of them, and the first is enough to keep a subnet.
+        var request = new DescribeVpcEndpointConnectionsRequest { Filters = [new("service-id", [serviceId])] };
+        var answer = await AwsFailures.Classify(
+            "ec2:DescribeVpcEndpointConnections", () => ec2.DescribeVpcEndpointConnectionsAsync(request, cancellation), cancellation);
+        var connected = (answer.VpcEndpointConnections ?? [])
+            .Where(each => !Disconnected.Contains(each.VpcEndpointState?.Value, StringComparer.OrdinalIgnoreCase));
+        return [.. connected.Select(each => each.VpcEndpointId)];
+    }
+
+    private Task<XElement?> CallAsync(string operation, KeyValuePair<string, string>[] fields)
+    {
+        return AwsFailures.Classify($"{Service}:{operation}", SendAsync, cancellation);
+
+        async Task<XElement?> SendAsync()
+        {
+            using var http = signed(Service);
+            using var form = new FormUrlEncodedContent([new("Action", operation), new("Version", ApiVersion), .. fields]);
+            try
+            {
+                return await PostAsync(http, form, "Elastic Load Balancing", $"{operation}Result", cancellation);
+            }
+            catch (AmazonServiceException missing) when (missing.ErrorCode == "LoadBalancerNotFound")
+            {
+                return null;
+            }
+        }
+    }
+}

@@ -1,0 +1,46 @@
+using Pulumi.Automation;
+using Quorum.Foundation;
+using Quorum.Input.Settings;
+using Quorum.Provisioning;
+using Quorum.Stack.Graph;
+
+namespace Quorum.Stack.Balancer;
+
+/// <summary>
+/// Stops a plan that replaces the clients' load balancer. Its name is fixed, so Pulumi first deletes its listener and then the
+/// balancer. AWS refuses the second step while an endpoint service uses it.
+/// </summary>
+internal static class BalancerGuard
+{
+    public const string Name = "balancer";
+
+    private const string Stopped = "The plan was stopped before anything changed. It would replace the load balancer";
+
+    /// <summary>Returns the stack's endpoint service in front of the balancer, or null.</summary>
+    public static GraphResource? ServiceIn(ResourceGraph stack)
+    {
+        var inArn = $"/{stack.Named(Name)?.Text("name")}/";
+        return stack.OfType(AwsTypes.EndpointService)
+            .FirstOrDefault(service => service.Texts("networkLoadBalancerArns").Any(arn => arn.Contains(inArn, StringComparison.Ordinal)));
+    }
+
+    /// <exception cref="StageException">The plan replaces the balancer, and that cannot succeed or is not allowed.</exception>
+    public static void Require(IReadOnlyList<PlannedStep> plan, ResourceGraph stack, Consent consent)
+    {
+        var replaced = plan.Where(step => step.Operation == OperationType.Replace).Select(step => step.Name).ToList();
+        if (!replaced.Contains(Name)) return;
+
+        if (ServiceIn(stack) is { } service)
+            throw new StageException(
+                $"{Stopped}, which AWS does not delete while the endpoint service {service.Id} uses it. All clients would be cut off.",
+                $"undo the change of its subnets, in the settings or in the account, then {Advice.Again}\n"
+                    + "to replace it, first delete the endpoints, and deploy the former settings without endpointPrincipals");
+
+        // When the whole cluster moves to another VPC, the drift guard asks for that.
+        if (replaced.Contains("sg-slots") || consent.AllowsThisRun(Name)) return;
+
+        throw new StageException(
+            $"{Stopped}, which usually means that its subnets differ from the settings. No client could connect until the new one runs.",
+            $"if you mean it: {consent.Allowing([Name])}");
+    }
+}

@@ -1,0 +1,135 @@
+using Pulumi.Automation;
+using Quorum.Clients.Aws;
+using Quorum.Foundation;
+using Quorum.Infra.Config;
+using Quorum.Provisioning;
+using Quorum.Settings;
+using Quorum.Stack.Engines;
+using Quorum.Stack.Graph;
+
+namespace Quorum.Stack.Balancer;
+
+/// <summary>
+/// Takes the load balancer out of a former zone. The provider would replace the balancer for that, although AWS can do it in
+/// place. So a first update keeps the subnet, Quorum removes it from the balancer, and a second update deletes it.
+/// </summary>
+/// <param name="settings">What the stack is to have in the end.</param>
+internal sealed class FormerSubnets(ClusterStack stack, QuorumSettings settings, CancellationToken cancellation)
+{
+    private static readonly TimeSpan RemovalLimit = TimeSpan.FromMinutes(10);
+
+    private static readonly Func<int, TimeSpan> Pauses = Wait.Growing(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(15));
+
+    private readonly GraphResource? _balancer = stack.State.Graph.Named(BalancerGuard.Name);
+    private readonly FormerZone? _zone = new ZoneExchange(settings.Infra, StackZone.In(stack.State.Graph)).Former;
+    private string[] _leaving = [];
+    private string? _obstacle;
+
+    /// <summary>The settings of the first update. A zone that stays only for the balancer needs no NAT gateway.</summary>
+    public QuorumSettings Kept => (_leaving, _zone) switch
+    {
+        ([], _) => settings,
+        (_, null) => KeptOnlyInTheBalancer,
+        (_, { } zone) => Keeping(settings.Infra.Kept with { FormerZone = zone with { HasNat = false } }),
+    };
+
+    /// <summary>The settings whose preview has the steps of both updates.</summary>
+    public QuorumSettings Previewed => CanBeRemoved ? KeptOnlyInTheBalancer : Kept;
+
+    private QuorumSettings KeptOnlyInTheBalancer => Keeping(settings.Infra.Kept with { BalancerSubnets = _leaving });
+
+    private bool CanBeRemoved => _leaving.Length > 0 && _obstacle is null;
+
+    private BalancerClient Client => new(stack.Clients.Signed, stack.Clients.Ec2, cancellation);
+
+    /// <summary>AWS is asked only when the stack's balancer has a subnet that the settings give up.</summary>
+    public static async Task<FormerSubnets> ReadAsync(ClusterStack stack, QuorumSettings settings, CancellationToken cancellation)
+    {
+        var former = new FormerSubnets(stack, settings, cancellation);
+        former._leaving = former.GivenUp();
+        if (former._leaving.Length > 0) former._obstacle = await AwsFailures.OrElse(Failed, former.CompareWithAwsAsync);
+        return former;
+    }
+
+    /// <summary>Removes the subnets from the balancer and from its state. An unused subnet does no harm, so a failure only warns.</summary>
+    /// <returns>True when the second update is due.</returns>
+    public async Task<bool> TryRemoveAsync(IClock clock)
+    {
+        if (!CanBeRemoved) return false;
+
+        stack.Log.Tell(BalancerGuard.Name, "leaving the former zone", Words.List(_leaving));
+
+        // After a kill, the record makes the next run refresh the state.
+        await stack.WriteAsync(TryAsync, cancellation, staysOnRecord: true);
+        await stack.RefreshAsync(cancellation);
+        return _obstacle is null;
+
+        async Task TryAsync() => _obstacle = await AwsFailures.OrElse(Failed, () => RemoveAsync(clock));
+    }
+
+    /// <summary>Adds what the engine does not see: the change of the balancer, or a warning that it cannot be made.</summary>
+    public StackPlan AddTo(StackPlan plan)
+    {
+        if (_balancer is null || _leaving is []) return plan;
+        if (_obstacle is not null) return plan with { Warnings = [.. plan.Warnings, Warn()] };
+        if (plan.Steps.Any(step => step.Urn == _balancer.Urn)) return plan;
+
+        return plan with
+        {
+            Steps = [.. plan.Steps, new(_balancer.Urn, _balancer.Type, OperationType.Update)],
+            Changes = [.. plan.Changes, new("update", _balancer.Type, _balancer.Name, "subnets")],
+            Same = plan.Same - 1,
+        };
+    }
+
+    private string Warn()
+    {
+        var warning = $"the load balancer keeps the subnet {Words.List(_leaving)} of the former zone, because {_obstacle}. "
+            + $"Each deployment tries again; see {Advice.Docs("zone-lost")}";
+
+        // The update after a drain has no outcome of its own to show this.
+        stack.Log.Tell("warning", warning);
+        return warning;
+    }
+
+    private string[] GivenUp()
+    {
+        var infra = settings.Infra;
+        if (_balancer is null || !infra.LoadBalancer || infra.Kept.FormerZone is not null) return [];
+
+        var present = _balancer.Texts("subnets").ToList();
+        if (_zone is not null) return [.. present.Where(id => id == stack.State.Graph.Named($"private-{_zone.Letter}")?.Id)];
+
+        var staysInAGivenNetwork = present.Intersect(infra.SubnetIds).Any();
+        return staysInAGivenNetwork ? [.. present.Except(infra.SubnetIds)] : [];
+    }
+
+    /// <returns>What prevents the removal, or null.</returns>
+    private async Task<string?> CompareWithAwsAsync()
+    {
+        // A balancer has one subnet in a zone, so it cannot keep one whose successor is in the same zone.
+        var found = await FindAsync();
+        _leaving = [.. _leaving.Where(id => found?.Zones.GetValueOrDefault(id) is { } zone && !settings.Infra.Zones.Contains(zone))];
+        if (_leaving is [] || BalancerGuard.ServiceIn(stack.State.Graph)?.Id is not { } service) return null;
+
+        var endpoints = await Client.EndpointsOfAsync(service);
+        return endpoints is [] ? null : $"AWS removes no subnet while VPC endpoints are connected ({Words.List(endpoints)})";
+    }
+
+    /// <inheritdoc cref="CompareWithAwsAsync"/>
+    private async Task<string?> RemoveAsync(IClock clock)
+    {
+        if (await FindAsync() is { } found) await Client.SetSubnetsAsync(found.Arn, found.Zones.Keys.Except(_leaving));
+
+        var wait = new Wait("the load balancer to leave the former zone", RemovalLimit, Pauses, clock);
+        return await wait.UntilAsync(HasLeftAsync, cancellation) ? null : $"AWS has not removed it within {Durations.Text(RemovalLimit)}";
+
+        async Task<bool> HasLeftAsync() => await FindAsync() is not { } now || !_leaving.Any(now.Zones.ContainsKey);
+    }
+
+    private Task<FoundBalancer?> FindAsync() => Client.FindAsync(_balancer!.Text("name")!);
+
+    private QuorumSettings Keeping(KeptSlots kept) => settings with { Infra = settings.Infra with { KeptSlots = kept.ToText() } };
+
+    private static string? Failed(Exception failure) => $"a call to AWS failed ({failure.Message})";
+}

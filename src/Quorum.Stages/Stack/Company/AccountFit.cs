@@ -1,0 +1,62 @@
+using Amazon.EC2;
+using Amazon.KeyManagementService;
+using Quorum.Clients.Aws;
+using Quorum.Foundation;
+using Quorum.Provisioning;
+using Quorum.Settings;
+using Quorum.Stack.Graph;
+
+namespace Quorum.Stack.Company;
+
+/// <summary>Something about the account with which the cluster would fail halfway.</summary>
+/// <param name="Ask">What to change, or what to ask the account's owner for.</param>
+/// <param name="Name">With this name, <c>--allow</c> says that it was seen to in a way that Quorum cannot see.</param>
+internal sealed record Misfit(string Problem, string Ask, string? Name = null);
+
+/// <summary>Looks at the network, the key and the AMIs that others own, before a cluster first uses them.</summary>
+internal sealed class AccountFit(QuorumSettings settings, IAmazonEC2 ec2, Func<IAmazonKeyManagementService> kms)
+{
+    /// <exception cref="StageException">The cluster cannot work there. The message has every reason.</exception>
+    public async Task RequireAsync(ResourceGraph stack, IProgress<StageProgress> progress, CancellationToken cancellation)
+    {
+        var misfits = new List<Misfit>();
+        foreach (var (what, check) in Checks(stack, cancellation))
+            misfits.AddRange(await AwsFailures.OrElse(NotChecked, () => AwsFailures.Classify(what, check, cancellation)));
+
+        misfits.RemoveAll(misfit => settings.Consent.Allows(misfit.Name));
+        if (misfits.Count == 0) return;
+
+        Remedy remedy = string.Join('\n', misfits.Select(misfit => misfit.Ask));
+        var names = misfits.Select(misfit => misfit.Name).OfType<string>().ToList();
+        if (names.Count > 0) remedy = remedy.Then($"if that is done already: {settings.Consent.Allowing(names.Distinct())}");
+
+        var problems = misfits.Select(misfit => $"{Environment.NewLine}  {misfit.Problem}");
+        throw new StageException($"The cluster would not work in this account:{string.Concat(problems)}", remedy);
+
+        // A role that may not look, as that of a pull request's plan, may still do its work.
+        List<Misfit> NotChecked(Exception refusal)
+        {
+            progress.Report(new("account", "not checked", Detail: refusal.Message));
+            return [];
+        }
+    }
+
+    private IEnumerable<(string What, Func<Task<List<Misfit>>> Check)> Checks(ResourceGraph stack, CancellationToken cancellation)
+    {
+        var config = settings.Infra;
+        var templates = stack.OfType(AwsTypes.Template).ToList();
+        var keys = new KeyFit(config, kms, cancellation);
+
+        var isInTheVpc = stack.OfType(AwsTypes.Zone).Any(zone => zone.TextsIn("vpcs", "vpcId").Contains(config.VpcId));
+        if (config.VpcId.Length > 0 && !isInTheVpc) yield return (config.VpcId, () => NetworkFit.OfAsync(ec2, config, cancellation));
+
+        var rootKeys = templates.SelectMany(template => template.TextsIn("blockDeviceMappings", "ebs", "kmsKeyId"));
+        if (config.GivenKey is { } key && !rootKeys.Contains(key)) yield return (key, () => keys.OfGivenAsync(key));
+
+        var hasVolumes = stack.OfType(AwsTypes.Volume).Any();
+        if (config.KmsKey == "aws" && !hasVolumes) yield return ("the default key of EBS", () => keys.OfDefaultAsync(ec2));
+
+        var isInUse = templates.Exists(template => template.Text("imageId") == config.AmiId);
+        if (config.AmiId.Length > 0 && !isInUse) yield return (config.AmiId, () => AmiFit.OfAsync(ec2, keys, config, cancellation));
+    }
+}

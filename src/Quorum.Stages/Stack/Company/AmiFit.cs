@@ -1,0 +1,35 @@
+using Amazon.EC2;
+using Quorum.Infra;
+using Quorum.Infra.Components;
+using Quorum.Provisioning.Pinning;
+
+namespace Quorum.Stack.Company;
+
+/// <summary>Checks that the slots' launch templates can start the AMI of <c>amiId</c>.</summary>
+internal static class AmiFit
+{
+    public static async Task<List<Misfit>> OfAsync(IAmazonEC2 ec2, KeyFit keys, InfraConfig config, CancellationToken cancellation)
+    {
+        var id = config.AmiId;
+        var answer = await ec2.DescribeImagesAsync(new() { Filters = [new("image-id", [id])], IncludeDeprecated = true }, cancellation);
+        if (answer.Images is not [var image])
+            return [new($"this account has no {id} in {config.Region}", $"correct amiId, or have it shared with {config.AccountId}")];
+
+        var misfits = new List<Misfit>();
+        var needed = AmiLock.ArchitectureOf(config.AmiInstanceType);
+        if (image.Architecture?.Value != needed)
+            misfits.Add(new($"{id} is for {image.Architecture}, and {config.AmiInstanceType} is not", $"set amiId to an AMI for {needed}"));
+
+        var rootGiB = image.BlockDeviceMappings?.Find(device => device.DeviceName == Part.RootDevice)?.Ebs?.VolumeSize;
+        if (rootGiB > Part.RootVolumeGiB)
+        {
+            var problem = $"{id} needs a root volume of {rootGiB} GiB, and the launch templates give {Part.RootVolumeGiB}";
+            misfits.Add(new(problem, "ask for a smaller AMI, or enlarge the volume by a transformation in infra/", "root-volume"));
+        }
+
+        var encrypted = (image.BlockDeviceMappings ?? []).Where(device => device.Ebs is { Encrypted: true, SnapshotId: not null });
+        foreach (var device in encrypted) misfits.AddRange(await keys.OfSnapshotAsync(ec2, device.Ebs.SnapshotId));
+
+        return [.. misfits.Distinct()];
+    }
+}

@@ -1,0 +1,70 @@
+using System.Net;
+using Amazon.EC2;
+using Amazon.EC2.Model;
+using Quorum.Clients.Aws;
+using Quorum.Infra.Components;
+using Quorum.Provisioning;
+using Quorum.Stack.Graph;
+
+namespace Quorum.Stack.Company;
+
+/// <summary>The inbound rules of the cluster's security groups that the stack does not declare. Quorum never removes one.</summary>
+/// <param name="Dangers">For each rule that endangers the cluster: what it lets in, and the command that removes it.</param>
+/// <param name="Harmless">The number of the others.</param>
+internal sealed record ForeignRules(IReadOnlyList<string> Dangers, int Harmless)
+{
+    public const string Right = "ec2:DescribeSecurityGroupRules";
+
+    /// <summary>The largest private IPv4 network has this prefix length.</summary>
+    private const int WidestPrivateBlock = 8;
+
+    private const int AllPorts = -1;
+
+    /// <summary>Fails as <see cref="AwsFailures.Classify"/> does.</summary>
+    public static async Task<ForeignRules> ReadAsync(IAmazonEC2 ec2, ResourceGraph stack, CancellationToken cancellation)
+    {
+        var groups = stack.OfType(AwsTypes.SecurityGroup).Where(group => group.Id is not null).ToDictionary(group => group.Id!);
+        if (groups.Count == 0) return new([], 0);
+
+        // Without MaxResults, EC2 answers in one page.
+        var request = new DescribeSecurityGroupRulesRequest { Filters = [new("group-id", [.. groups.Keys])] };
+        var answer = await AwsFailures.Classify(Right, () => ec2.DescribeSecurityGroupRulesAsync(request, cancellation), cancellation);
+
+        var declared = stack.OfType(AwsTypes.IngressRule).Select(ContentOf).ToHashSet();
+        var foreign = (answer.SecurityGroupRules ?? []).FindAll(rule => rule.IsEgress != true && !declared.Contains(ContentOf(rule)));
+        var dangers = foreign.Select(rule => DangerOf(rule, groups[rule.GroupId].Name)).OfType<string>().ToList();
+        return new(dangers, foreign.Count - dangers.Count);
+    }
+
+    /// <summary>Returns the dangers as warnings. A role that may not look gets none, and goes on.</summary>
+    public static Task<IReadOnlyList<string>> WarningsAsync(IAmazonEC2 ec2, ResourceGraph stack, CancellationToken cancellation) =>
+        AwsFailures.OrElse(_ => [], async () => (await ReadAsync(ec2, stack, cancellation)).Dangers);
+
+    private static string? DangerOf(SecurityGroupRule rule, string group)
+    {
+        var (_, protocol, from, to, source) = ContentOf(rule);
+        var isWide = IPNetwork.TryParse(source, out var block) && block.PrefixLength < WidestPrivateBlock;
+        var coversTransport = protocol == "-1" || (protocol == "tcp" && from <= Firewall.TransportPort && Firewall.TransportPort <= to);
+        if (!isWide && !(group == "sg-slots" && coversTransport)) return null;
+
+        var ports = protocol == "-1" ? "all ports" : from == to ? $"port {from}" : $"ports {from} to {to}";
+        return $"{group} lets {source} in on {ports}, which Quorum did not allow. To close it: "
+            + $"aws ec2 revoke-security-group-ingress --group-id {rule.GroupId} --security-group-rule-ids {rule.SecurityGroupRuleId}";
+    }
+
+    private static Content ContentOf(SecurityGroupRule rule) => new(
+        rule.GroupId,
+        rule.IpProtocol,
+        rule.FromPort ?? AllPorts,
+        rule.ToPort ?? AllPorts,
+        rule.CidrIpv4 ?? rule.CidrIpv6 ?? rule.PrefixListId ?? rule.ReferencedGroupInfo?.GroupId);
+
+    private static Content ContentOf(GraphResource rule) => new(
+        rule.Text("securityGroupId"),
+        rule.Text("ipProtocol"),
+        rule.Number("fromPort") ?? AllPorts,
+        rule.Number("toPort") ?? AllPorts,
+        rule.Text("cidrIpv4") ?? rule.Text("cidrIpv6") ?? rule.Text("prefixListId") ?? rule.Text("referencedSecurityGroupId"));
+
+    private sealed record Content(string? Group, string? Protocol, int From, int To, string? Source);
+}

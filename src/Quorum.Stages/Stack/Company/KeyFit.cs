@@ -1,0 +1,136 @@
+using Amazon.EC2;
+using Amazon.KeyManagementService;
+using Amazon.Runtime;
+using Quorum.Foundation;
+using Quorum.Infra;
+using Quorum.Infra.Components;
+using Quorum.Infra.Rights;
+
+namespace Quorum.Stack.Company;
+
+/// <summary>Checks that the keys which others own admit those who use them.</summary>
+internal sealed class KeyFit(InfraConfig config, Func<IAmazonKeyManagementService> kms, CancellationToken cancellation)
+{
+    private const string Name = "key-policy", OfAws = "alias/aws/ebs";
+    private const string NoLaunch = "Auto Scaling, so each new instance would end at its launch";
+
+    private string AskForAutoScaling => $"ask the key's owner to let {config.AutoScalingRole} use it, with kms:CreateGrant";
+
+    /// <summary>A key that cannot be read is a misfit too, because a running cluster would lose each slot with its instance.</summary>
+    public async Task<List<Misfit>> OfGivenAsync(string key)
+    {
+        var problems = await OrUnreadAsync(key, async () =>
+        {
+            var policy = await PolicyOfAsync(key);
+            var ofAutoScaling = await OfAutoScalingAsync(key, policy);
+            if (policy is null) return [.. ofAutoScaling, $"the rest of {key} cannot be checked: KMS shows no policy to another account"];
+
+            var logs = KeyRights.Logs(config);
+            var logGroup = config.Arn("logs", $"log-group:{config.LogGroup}");
+            return
+            [
+                .. ofAutoScaling,
+                .. Lacking(policy, logs, logs.Principal!.Value.Value, logGroup, $"{key} does not admit CloudWatch Logs"),
+                .. Lacking(policy, KeyRights.Roles(config), config.IamArn("role", "deploy"), null, $"{key} does not admit the roles"),
+            ];
+        });
+        if (problems.Count == 0) return [];
+
+        var statementByLine = KeyRights.OfGivenKey(config, key).Replace("{\"Sid\"", $"{Environment.NewLine}    {{\"Sid\"");
+        problems.Add($"this policy has all that the cluster needs:{Environment.NewLine}  {statementByLine}");
+        return [new(string.Join($"{Environment.NewLine}  ", problems), "ask the key's owner for these statements", Name)];
+    }
+
+    /// <summary>Without <c>kmsKey</c>, no role of the cluster has a right on a key, so the key must admit all of them.</summary>
+    public async Task<List<Misfit>> OfDefaultAsync(IAmazonEC2 ec2)
+    {
+        var usual = (await ec2.GetEbsDefaultKmsKeyIdAsync(new(), cancellation)).KmsKeyId;
+        if (await CustomerKeyAsync(usual) is not { } arn) return [];
+
+        var policy = await PolicyOfAsync(arn);
+        var instance = config.IamArn("role", "instance");
+        if (policy is not null && KeyRights.AutoScaling(config).All(needed => policy.Lacks(needed, instance).Count == 0))
+            return (await OfAutoScalingAsync(arn, policy)).ConvertAll(problem => new Misfit(problem, AskForAutoScaling, Name));
+
+        var problem = $"the account encrypts new volumes with {arn}, which the slots may not use";
+        return [new(problem, $"set kmsKey=own in InfraOptions; or set kmsKey={arn}, and {AskForAutoScaling}", Name)];
+    }
+
+    /// <summary>Auto Scaling decrypts the snapshot of an encrypted AMI at each launch, with the AMI's own key.</summary>
+    public async Task<List<Misfit>> OfSnapshotAsync(IAmazonEC2 ec2, string snapshot)
+    {
+        var key = "KEY-OF-THE-AMI";
+        var problems = await OrUnreadAsync($"the key of {config.AmiId}", async () =>
+        {
+            var answer = await ec2.DescribeSnapshotsAsync(new() { SnapshotIds = [snapshot] }, cancellation);
+            if (await CustomerKeyAsync(answer.Snapshots[0].KmsKeyId) is not { } arn) return [];
+
+            key = arn;
+            return await OfAutoScalingAsync(arn, await PolicyOfAsync(arn));
+        });
+
+        var operations = KeyRights.AutoScaling(config).SelectMany(needed => needed.Actions).Select(action => action.Split(':')[1]);
+        var grant = $"have the AMI's key shared with {config.AccountId}, then: aws kms create-grant --key-id {key} "
+            + $"--grantee-principal {config.AutoScalingRole} --operations {string.Join(' ', operations)}";
+        return problems.ConvertAll(problem => new Misfit($"{config.AmiId} is encrypted, and {problem}", grant, "ami-key"));
+    }
+
+    private async Task<List<string>> OfAutoScalingAsync(string key, WrittenKeyPolicy? policy)
+    {
+        var role = config.AutoScalingRole;
+        var refusal = $"{key} does not admit {NoLaunch}";
+        List<string> problems = policy is null
+            ? [refusal]
+            : [.. KeyRights.AutoScaling(config).SelectMany(needed => Lacking(policy, needed, role, null, refusal))];
+        return problems.Count == 0 || await HasGrantAsync(key, role) ? [] : problems;
+    }
+
+    private static string[] Lacking(WrittenKeyPolicy policy, Statement needed, string caller, string? logGroup, string refusal) =>
+        policy.Lacks(needed, caller, logGroup) is [_, ..] actions ? [$"{refusal}: it lacks {Words.List(actions)} of {needed.Because}"] : [];
+
+    private async Task<List<string>> OrUnreadAsync(string key, Func<Task<List<string>>> check)
+    {
+        try
+        {
+            return await check();
+        }
+        catch (Exception unread)
+            when (unread is AmazonServiceException or AmazonClientException or HttpRequestException or TaskCanceledException)
+        {
+            cancellation.ThrowIfCancellationRequested();
+            return [$"{key} cannot be checked: {unread.Message}"];
+        }
+    }
+
+    /// <returns>The key's ARN, or null when AWS manages it.</returns>
+    private async Task<string?> CustomerKeyAsync(string id)
+    {
+        if (id.EndsWith(OfAws, StringComparison.Ordinal)) return null;
+        if (IsOfAnotherAccount(id)) return id;
+
+        var key = (await kms().DescribeKeyAsync(id, cancellation)).KeyMetadata;
+        return key.KeyManager == KeyManagerType.AWS ? null : key.Arn;
+    }
+
+    private bool IsOfAnotherAccount(string key) => key.Split(':') is ["arn", _, _, _, var account, ..] && account != config.AccountId;
+
+    /// <returns>Null for the key of another account, because KMS shows no policy to this one.</returns>
+    private async Task<WrittenKeyPolicy?> PolicyOfAsync(string key) =>
+        IsOfAnotherAccount(key) ? null : new((await kms().GetKeyPolicyAsync(key, "default", cancellation)).Policy);
+
+    private async Task<bool> HasGrantAsync(string key, string role)
+    {
+        string? marker = null;
+        do
+        {
+            var page = await kms().ListGrantsAsync(new() { KeyId = key, GranteePrincipal = role, Marker = marker }, cancellation);
+            if ((page.Grants ?? []).Exists(grant => grant.GranteePrincipal == role && grant.Operations?.Contains("CreateGrant") == true))
+                return true;
+
+            marker = page.NextMarker;
+        }
+        while (marker is not null);
+
+        return false;
+    }
+}

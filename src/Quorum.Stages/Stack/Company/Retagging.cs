@@ -1,0 +1,62 @@
+using Amazon.SimpleSystemsManagement;
+using Quorum.Aws;
+using Quorum.Clients.Aws;
+using Quorum.Foundation;
+using Quorum.Registry;
+using Quorum.Secrets;
+using Quorum.Settings;
+
+namespace Quorum.Stack.Company;
+
+/// <summary>Gives the team's tags to what Quorum has made outside the stack before the tags were set.</summary>
+internal sealed class Retagging(AwsClients aws, QuorumSettings settings, CancellationToken cancellation)
+{
+    private readonly TeamTags _tags = new(settings.Infra.Tags);
+
+    /// <returns>How many things were tagged.</returns>
+    public Task<int> RunAsync() => AwsFailures.Explain(
+        "The cluster's services, repositories and parameters could not be tagged",
+        "ecr:TagResource, ecs:TagResource, ssm:AddTagsToResource",
+        () => AwsFailures.Classify("tags", TagAllAsync, cancellation));
+
+    private async Task<int> TagAllAsync() => await TagServicesAsync() + await TagRepositoriesAsync() + await TagParametersAsync();
+
+    private async Task<int> TagServicesAsync()
+    {
+        var services = await new EcsClusterReader(aws.Ecs, settings.EcsClusterName).ServicesAsync(cancellation);
+        var arns = services.Where(service => ForeignThings.IsOurs(service, settings.ClusterName))
+            .SelectMany(service => new[] { service.ServiceArn, service.TaskDefinition })
+            .ToList();
+        foreach (var arn in arns) await aws.Ecs.TagResourceAsync(new() { ResourceArn = arn, Tags = _tags.ForEcs }, cancellation);
+
+        return arns.Count;
+    }
+
+    private async Task<int> TagRepositoriesAsync()
+    {
+        var tagged = 0;
+        foreach (var product in settings.Kibana ? new[] { settings, settings.OfKibana } : [settings])
+        {
+            if (await new EcrRepository(aws.Ecr, product).FindAsync(cancellation) is not { } repository) continue;
+
+            await aws.Ecr.TagResourceAsync(new() { ResourceArn = repository.RepositoryArn, Tags = _tags.ForEcr }, cancellation);
+            tagged++;
+        }
+
+        return tagged;
+    }
+
+    private async Task<int> TagParametersAsync()
+    {
+        var store = new SecretStore(aws.Ssm, Redaction.Shared);
+        var ofTheCluster = await store.NamesAsync(settings.ParameterPath, cancellation);
+        var ofTheCa = await store.NamesAsync(settings.Infra.CaPath, cancellation);
+        foreach (var name in ofTheCluster.Concat(ofTheCa))
+        {
+            await aws.Ssm.AddTagsToResourceAsync(
+                new() { ResourceType = ResourceTypeForTagging.Parameter, ResourceId = name, Tags = _tags.ForSsm }, cancellation);
+        }
+
+        return ofTheCluster.Count + ofTheCa.Count;
+    }
+}

@@ -1,0 +1,59 @@
+using Pulumi.Automation;
+using Quorum.Foundation;
+using Quorum.Infra;
+using Quorum.Infra.Components;
+using Quorum.Provisioning;
+using Quorum.Stack.Engines;
+using Quorum.Stack.Graph;
+
+namespace Quorum.Stack.Company;
+
+/// <summary>
+/// Previews an update that leaves alone what others have added. A tag whose key the stack has never set is somebody
+/// else's. The provider is told to ignore that key, and the stack remembers it.
+/// </summary>
+internal sealed class UpdatePreview(IStackEngine engine, ResourceGraph stack, InfraConfig declared, IProgress<StageProgress> progress)
+{
+    private readonly ForeignTags _tags = new(declared, stack);
+    private InfraConfig? _config;
+
+    /// <summary>
+    /// Pulumi refreshes with the provider of the last update, which would read a newly ignored tag and then remove it.
+    /// So the update that changes the list goes by the state alone.
+    /// </summary>
+    public bool MayRefresh => stack.Resources.Count == 0 || !_config!.IgnoreTags.Except(_tags.IgnoredBefore).Any();
+
+    /// <summary>Configures the engine, and returns the plan that an update would then carry out.</summary>
+    public async Task<StackPlan> RunAsync(bool refresh, CancellationToken cancellation)
+    {
+        if (_config is null) await engine.ConfigureAsync(_config = Remembered(), cancellation);
+        var plan = await engine.PreviewAsync(refresh && MayRefresh, cancellation);
+
+        var foreign = plan.PresentTags.Where(_tags.IsForeign).Except(_config.IgnoreTags).ToList();
+        var moving = Moving(plan.Steps).Except(_config.Moving).ToList();
+        if (foreign.Count == 0 && moving.Count == 0) return plan;
+
+        if (foreign.Count > 0) progress.Report(new("tags of others", "kept", Detail: Words.List(foreign)));
+        _config = _config with { IgnoreTags = _tags.Ignored([.. _config.IgnoreTags, .. foreign]), Moving = [.. _config.Moving, .. moving] };
+        await engine.ConfigureAsync(_config, cancellation);
+        return await engine.PreviewAsync(refresh && MayRefresh, cancellation);
+    }
+
+    private InfraConfig Remembered() => declared with { IgnoreTags = _tags.Ignored(), Moving = [.. Moving([])] };
+
+    /// <summary>Returns the resources whose VPCs or image must not be ignored this time, because the old ones no longer fit.</summary>
+    private IEnumerable<string> Moving(IReadOnlyList<PlannedStep> plan)
+    {
+        if (stack.Named(Discovery.ZoneName) is { } zone)
+        {
+            var getsAnotherVpc = plan.Any(step => step is { Name: "vpc", Operation: OperationType.Create or OperationType.Replace });
+            var vpc = declared.VpcId.Length > 0 ? declared.VpcId : stack.Named("vpc")?.Id;
+            if (getsAnotherVpc || !zone.TextsIn("vpcs", "vpcId").Contains(vpc)) yield return zone.Name;
+        }
+
+        var bastionType = stack.Named(Bastion.TemplateName)?.Text("instanceType");
+        if (bastionType is not null && IsArm(bastionType) != IsArm(declared.BastionInstanceType)) yield return Bastion.TemplateName;
+    }
+
+    private static bool IsArm(string type) => InstanceTypes.Find(type) is { Arm: true };
+}

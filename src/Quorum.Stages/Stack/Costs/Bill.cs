@@ -1,0 +1,104 @@
+using System.Text;
+using Quorum.Clients.Pricing;
+using Quorum.Infra.Config;
+using Quorum.Provisioning;
+using Quorum.Provisioning.Plan;
+using Quorum.Stack.Graph;
+
+namespace Quorum.Stack.Costs;
+
+/// <summary>Says what a month of a graph costs, and how a change moves that.</summary>
+internal static class Bill
+{
+    public static string Render(ResourceGraph graph, Prices prices)
+    {
+        var items = BilledItems.Of(graph);
+        var text = new StringBuilder();
+        text.Append($"A month costs {Total(items, prices)} in {prices.Region}{Without(items, prices)}:\n");
+        foreach (var item in items)
+            text.Append(item.Each(prices) is { } each
+                ? $"{item.Cost(prices),10:N2}  {item} at {each:#,0.00#}\n"
+                : $"{"?",10}  {item}: its price is not known\n");
+        return text + Notes(graph, prices);
+    }
+
+    /// <summary>
+    /// Writes a line for each item whose count changes, the largest first, and then their sum. The text is empty when
+    /// no count changes.
+    /// </summary>
+    public static string RenderChange(ResourceGraph before, ResourceGraph after, Prices prices)
+    {
+        var oldItems = BilledItems.Of(before);
+        var newItems = BilledItems.Of(after);
+        var changes = Difference(oldItems, newItems)
+            .OrderByDescending(item => Math.Abs(item.Cost(prices) ?? decimal.MaxValue))
+            .ToList();
+        if (changes.Count == 0) return "";
+
+        var text = new StringBuilder();
+        foreach (var item in changes) text.Append(ChangeLine(item, prices));
+
+        var known = changes.Where(item => item.Cost(prices) is not null).ToList();
+        var sum = known.Count == 0
+            ? "an unknown amount"
+            : Prices.SayChange(Sum(known, prices)) + Without(changes, prices);
+        var totals = $"from {Total(oldItems, prices)} to {Total(newItems, prices)}";
+        text.Append($"In all: {sum}; {totals} in {prices.Region}.\n");
+
+        var removesVolume = before.OfType("aws:ebs/volume:Volume").Any(volume => after.ByUrn(volume.Urn) is null);
+        if (removesVolume) text.Append("The volume of a removed slot is billed until you delete it.\n");
+        return text.ToString();
+    }
+
+    public static string Notes(ResourceGraph graph, Prices prices) =>
+        $"Prices: on demand, before tax, from {prices.Source}.\n"
+        + "Not counted: traffic, requests, the balancer's capacity units, CPU credits, "
+        + "stored snapshots and images, logs"
+        + (BilledItems.HasContainerInsights(graph) ? ", Container Insights.\n" : ".\n")
+        + SnapshotNotes(StackSlots.Told(graph));
+
+    /// <summary>The price of snapshots depends on how much the data changes, which no graph knows.</summary>
+    private static string SnapshotNotes(InfraOutputs? cluster)
+    {
+        if (cluster?.Snapshots is not { } plan) return "";
+
+        var notes = Describe("Snapshots", plan.Own);
+        if (plan.Bucket is not { } bucket) return notes;
+
+        var transfer = $"Each GB that goes to {bucket.Region} costs about 0.065 USD for the NAT gateway and the transfer.\n";
+        return notes + Describe($"Backups in {bucket.Name}", plan.Backup) + (bucket.Region == cluster.Region ? "" : transfer);
+
+        static string Describe(string what, SnapshotSchedule schedule) =>
+            $"{what}: {TimeSpan.FromDays(30) / schedule.Every:0} a month, which store the data and its changes of {schedule.Days} days.\n";
+    }
+
+    private static IEnumerable<BilledItem> Difference(IEnumerable<BilledItem> before, IEnumerable<BilledItem> after) =>
+        after.Concat(before.Select(item => item with { Count = -item.Count }))
+            .GroupBy(item => item.Name, (_, both) => both.First() with { Count = both.Sum(item => item.Count) })
+            .Where(item => item.Count != 0);
+
+    private static string ChangeLine(BilledItem item, Prices prices)
+    {
+        if (item.Cost(prices) is { } cost) return $"{Prices.SayChange(cost)}: {item}\n";
+
+        var sign = item.Count < 0 ? '-' : '+';
+        return $"{sign} an unknown amount: {item}\n";
+    }
+
+    private static decimal Sum(IEnumerable<BilledItem> items, Prices prices) =>
+        items.Sum(item => item.Cost(prices)) ?? 0;
+
+    private static string Total(IReadOnlyList<BilledItem> items, Prices prices)
+    {
+        var unknown = items.Count(item => item.Cost(prices) is null);
+        if (unknown == 0) return Prices.Say(Sum(items, prices));
+
+        return unknown < items.Count ? $"at least {Prices.Say(Sum(items, prices))}" : "an unknown amount";
+    }
+
+    private static string Without(IEnumerable<BilledItem> items, Prices prices)
+    {
+        var unknown = string.Join(", ", items.Where(item => item.Cost(prices) is null));
+        return unknown.Length > 0 ? $", without {unknown}" : "";
+    }
+}

@@ -1,0 +1,101 @@
+using System.Globalization;
+using System.Text.Json;
+using System.Text.RegularExpressions;
+using Quorum.Clients.Pricing;
+using Quorum.Infra.Components;
+using Quorum.Infra.Config;
+using Quorum.Infra.Kibana;
+using Quorum.Stack.Costs;
+
+namespace Quorum.Provisioning.Plan;
+
+/// <summary>What of the graph AWS bills, counted.</summary>
+public static partial class BilledItems
+{
+    private const int FreeIops = 3000, FreeMiBs = 125, MetricsOfDetailedMonitoring = 7;
+
+    /// <summary>With the prices of the table for us-east-1.</summary>
+    public static string Render(ResourceGraph graph) => Bill.Render(graph, Prices.Table);
+
+    internal static IReadOnlyList<BilledItem> Of(ResourceGraph graph)
+    {
+        var machines = graph.OfType("aws:autoscaling/group:Group").Select(graph.TemplateOf).ToList();
+        var types = machines.Select(machine => machine?.Text("instanceType") ?? "unknown").Order(StringComparer.Ordinal);
+        var rootGiB = machines.SelectMany(machine => Parts(machine, "blockDeviceMappings")).Sum(disk => disk.Number("ebs", "volumeSize"));
+        var volumes = graph.OfType("aws:ebs/volume:Volume").ToList();
+        var endpoints = graph.OfType("aws:ec2/vpcEndpoint:VpcEndpoint").Where(each => each.Text("vpcEndpointType") == "Interface");
+        // An alarm on an expression is billed for each metric in it.
+        var watched = graph.OfType("aws:cloudwatch/metricAlarm:MetricAlarm").SelectMany(MetricsOf).ToList();
+        var ofKibana = graph.Resources.Count(resource => resource.Name == KibanaBalancer.BalancerName);
+        BilledItem[] items =
+        [
+            .. types.CountBy(type => type).Select(type => new BilledItem(type.Key, type.Value, [Product.Instance(type.Key)])),
+            KibanaTasks(graph),
+            new("GiB of gp3 volumes", Over(0, "size") + (rootGiB ?? 0), [Product.VolumeGiB], IsMeasure: true),
+            new("IOPS over the free ones", Over(FreeIops, "iops"), [Product.VolumeIops], IsMeasure: true),
+            new("MiB/s over the free ones", Over(FreeMiBs, "throughput"), [Product.VolumeMiBs], IsMeasure: true),
+            new("NAT gateway", Count("aws:ec2/natGateway:NatGateway"), [Product.NatGateway]),
+            new("public address", Count("aws:ec2/eip:Eip"), [Product.PublicAddress]),
+            new("load balancer", Count("aws:lb/loadBalancer:LoadBalancer") - ofKibana, [Product.LoadBalancer]),
+            new("load balancer of Kibana", ofKibana, [Product.ApplicationBalancer]),
+            new("interface endpoint in a zone", endpoints.Sum(each => each.Texts("subnetIds").Count()), [Product.Endpoint]),
+            new("KMS key", Count("aws:kms/key:Key"), [Product.Key]),
+            new("hosted zone", Count("aws:route53/zone:Zone"), [Product.HostedZone]),
+            new("alarm", watched.Count, [Product.Alarm]),
+            new("custom metric", CustomMetrics(graph, watched), [Product.Metric]),
+            new("detailed monitoring", machines.Count(machine => machine?.Flag("monitoring", "enabled") == true),
+                [.. Enumerable.Repeat(Product.Metric, MetricsOfDetailedMonitoring)]),
+            new("dashboard", Count("aws:cloudwatch/dashboard:Dashboard"), [Product.Dashboard]),
+        ];
+        return [.. items.Where(item => item.Count > 0)];
+
+        int Count(string type) => graph.OfType(type).Count();
+        int Over(int free, string input) => volumes.Sum(volume => Math.Max(0, (volume.Number(input) ?? 0) - free));
+    }
+
+    /// <summary>Kibana runs on ARM when the images are built for nothing else.</summary>
+    private static BilledItem KibanaTasks(ResourceGraph graph)
+    {
+        var count = graph.OfType("quorum:index:Kibana").Count();
+        var given = graph.Config.GetValueOrDefault("kibanaMemory");
+        var memory = given is null ? KibanaSize.LeastGiB : int.Parse(given, CultureInfo.InvariantCulture);
+        var (name, cpu, gb) = graph.HasOnlyArmSlots && !graph.HasSpareX86Image
+            ? ("Kibana on ARM", Product.FargateArmCpu, Product.FargateArmGB)
+            : ("Kibana", Product.FargateCpu, Product.FargateGB);
+        var size = given is null ? "" : $" with {memory} GiB";
+        return new(name + size, count, [.. Enumerable.Repeat(cpu, KibanaSize.CpusFor(memory)), .. Enumerable.Repeat(gb, memory)]);
+    }
+
+    internal static bool HasContainerInsights(ResourceGraph graph) => graph.OfType("aws:ecs/cluster:Cluster")
+        .SelectMany(cluster => Parts(cluster, "settings"))
+        .Any(setting => setting.Text("name") == "containerInsights" && setting.Text("value") != "disabled");
+
+    /// <summary>No resource stands for a metric. The slots report those that an alarm watches or the dashboard shows.</summary>
+    private static int CustomMetrics(ResourceGraph graph, IEnumerable<GraphResource> watched)
+    {
+        var own = watched.Where(metric => metric.Text("namespace") == Observability.MetricNamespace)
+            .Select(metric => (Name: metric.Text("metricName"), Slot: metric.Text("dimensions", "Slot")))
+            .ToList();
+        var slots = own.Select(metric => metric.Slot).Where(slot => slot is not null).Distinct().ToList();
+        var shown = from dashboard in graph.OfType("aws:cloudwatch/dashboard:Dashboard")
+                    from search in Search().Matches(dashboard.Text("dashboardBody") ?? "")
+                    from slot in search.Groups["slot"].Success ? slots : [null]
+                    select ((string?)search.Groups["name"].Value, slot);
+        return own.Union(shown).Count();
+    }
+
+    private static IEnumerable<GraphResource> MetricsOf(GraphResource alarm) =>
+        Parts(alarm, "metricQueries").SelectMany(query => Parts(query, "metric")).DefaultIfEmpty(alarm);
+
+    /// <summary>The objects in an input, to be read like the resource itself.</summary>
+    private static IEnumerable<GraphResource> Parts(GraphResource? resource, string input) => resource?.Input(input) switch
+    {
+        { ValueKind: JsonValueKind.Array } list => list.EnumerateArray().Select(part => resource with { Inputs = part }),
+        { } part => [resource with { Inputs = part }],
+        null => [],
+    };
+
+    // The dashboard is JSON, in which a quote is escaped.
+    [GeneratedRegex(@"\{" + Observability.MetricNamespace + @",Cluster(?<slot>,Slot)?\} MetricName=\\(?:u0022|"")(?<name>\w+)")]
+    private static partial Regex Search();
+}

@@ -1,0 +1,145 @@
+using System.Text;
+using System.Text.Json;
+using Quorum.Clients.Pricing;
+using Quorum.Foundation;
+using Quorum.Infra;
+using Quorum.Infra.Config;
+using Quorum.Provisioning.Pinning;
+using Quorum.Provisioning.Policies;
+using Quorum.Settings;
+using Quorum.Stack.Costs;
+using Quorum.Stack.Graph;
+
+namespace Quorum.Provisioning.Plan;
+
+/// <summary>What ProvisionInfra would create, computed without an account.</summary>
+/// <param name="Json">The graph as exported.</param>
+public sealed record InfraPlan(ResourceGraph Graph, string Json, GraphDiff Diff, IReadOnlyList<PolicyFinding> Findings)
+{
+    internal const string NoChange = "No resource changes.\n";
+
+    /// <summary>What changes or goes is always listed in full, and so is what holds data or runs a node.</summary>
+    private const int MostAdditionsListed = 20, MostRetaggedListed = 5;
+
+    /// <param name="since">
+    /// An earlier graph to compare with. Null: the one last applied to the embedded AWS; on an account the engine's preview counts.
+    /// </param>
+    public static async Task<InfraPlan> MakeAsync(QuorumSettings settings, CancellationToken cancellation, string? since = null)
+    {
+        var slotsNeedX86 = settings.Infra.Slots.Any(slot => InstanceTypes.Find(slot.InstanceType) is { Arm: false });
+        var hasSpareX86Image = settings.Platforms.Count > 1 && !slotsNeedX86;
+        if (settings.Cloud == CloudKind.Local) since ??= (await AppliedGraph.ReadAsync(settings, cancellation))?.Json;
+        var before = since is null ? null : ResourceGraph.Parse(since) with { HasSpareX86Image = hasSpareX86Image };
+
+        var declared = AmiLock.Pinned(settings);
+        var config = declared with { IgnoreTags = new ForeignTags(declared, before).Ignored() };
+        var json = await GraphExport.ExportAsync(config, settings.Profile);
+        var graph = ResourceGraph.Parse(json) with { HasSpareX86Image = hasSpareX86Image };
+        return new(graph, json, GraphDiff.Between(before, graph), GraphPolicies.Check(graph)) { Before = before };
+    }
+
+    internal Prices Prices { get; init; } = Prices.Table;
+
+    /// <summary>What is there in the end. It differs from <see cref="Graph"/> when slots stay only until they are drained.</summary>
+    internal ResourceGraph Billed
+    {
+        get => field ?? Graph;
+        init => field = value with { HasSpareX86Image = Graph.HasSpareX86Image };
+    }
+
+    /// <summary>What has to be priced, also of what goes.</summary>
+    internal IReadOnlyCollection<Product> Products =>
+        [.. BilledItems.Of(Billed).Concat(BilledItems.Of(Before ?? Billed)).SelectMany(item => item.Parts)];
+
+    /// <summary>Whether the stack's outputs differ. The later stages read them.</summary>
+    internal bool ChangesOutputs => Before is null || !JsonElement.DeepEquals(Before.Outputs, Graph.Outputs);
+
+    private ResourceGraph? Before { get; init; }
+
+    private string PriceChange => Bill.RenderChange(Before ?? Billed, Billed, Prices);
+
+    public string Tree => PlanTree.Render(Graph);
+
+    public string Mermaid => Topology.Mermaid(Graph);
+
+    public string Render() => Render(RenderDiff());
+
+    /// <param name="changes">What would change, in lines.</param>
+    public string Render(string changes)
+    {
+        var text = new StringBuilder(Tree)
+            .Append('\n')
+            .Append(changes)
+            .Append('\n')
+            .Append(PriceChange is { Length: > 0 } change ? $"{change}\n" : "")
+            .Append(Bill.Render(Billed, Prices))
+            .Append('\n');
+        const string meaning = "They are Quorum's rules for a stack: nothing is public, all is encrypted, and so on.";
+        if (Findings.Count == 0) text.Append($"Policies: {GraphPolicies.All.Count} checked, none broken. {meaning}\n");
+        foreach (var finding in Findings) text.Append($"Policy broken: {finding}\n");
+        return text.ToString();
+    }
+
+    /// <summary>Only what differs from the earlier graph, and what that does to the price.</summary>
+    internal string RenderComparison() => RenderDiff() + PriceChange switch
+    {
+        "" => Diff.IsEmpty ? "" : "\nThe price stays the same.\n",
+        var change => $"\n{change}{Bill.Notes(Billed, Prices)}",
+    };
+
+    public string RenderDiff()
+    {
+        if (Diff.IsEmpty) return NoChange;
+        var text = new StringBuilder($"{Diff.Added.Count} to add, {Diff.Changed.Count} to change, {Diff.Removed.Count} to remove.\n");
+        var added = InOrder(Diff.Added);
+        var shown = AdditionsListed(added);
+        foreach (var resource in added.Take(shown)) text.Append($"  + {Name(resource)}\n");
+        if (added.Count > shown) text.Append($"  + … and {added.Count - shown} more: {Kinds(added.Skip(shown))}\n");
+
+        var inputs = Diff.Changed.ToDictionary(change => change.Key.Urn, change => Words.List(change.Value));
+        var changed = InOrder(Diff.Changed.Select(change => change.Key));
+
+        // One tag changes nearly every resource.
+        var retagged = Diff.Changed.Where(change => change.Value.All(IsTags)).Select(change => change.Key).ToHashSet();
+        if (retagged.Count <= MostRetaggedListed) retagged.Clear();
+        foreach (var resource in changed.Except(retagged)) text.Append($"  ~ {Name(resource)}: {inputs[resource.Urn]}\n");
+        if (retagged.Count > 0) text.Append($"  ~ only the tags of {retagged.Count} resources{TagChange()}\n");
+        foreach (var resource in InOrder(Diff.Removed)) text.Append($"  - {Name(resource)}\n");
+        return text.ToString();
+    }
+
+    private static bool IsTags(string input) => input is "tags" or "tagSpecifications";
+
+    private string TagChange()
+    {
+        var (before, after) = (TagsOf(Before), TagsOf(Graph));
+        var changes = after.Except(before).Select(tag => $"+ {tag}").Concat(before.Except(after).Select(tag => $"- {tag}"));
+        return changes.Any() ? $": {Words.List(changes)}" : "";
+
+        static List<string> TagsOf(ResourceGraph? graph) =>
+            [.. (JsonOption.ReadMap(graph?.Config.GetValueOrDefault("tags") ?? "") ?? []).Select(tag => $"{tag.Key}={tag.Value}")];
+    }
+
+    /// <summary>A list that must be cut only counts the alarms, of which each slot has ten.</summary>
+    private static int AdditionsListed(List<GraphResource> added)
+    {
+        if (added.Count <= MostAdditionsListed) return added.Count;
+
+        var vital = added.Count(resource => PlanTree.IsVital(resource.Type));
+        var withoutAlarms = added.Count(resource => resource.Type != PlanTree.Alarm);
+        return Math.Max(vital, Math.Min(withoutAlarms, MostAdditionsListed));
+    }
+
+    private static string Name(GraphResource resource) => $"{PlanTree.Kind(resource.Type)} {resource.Name}";
+
+    private static List<GraphResource> InOrder(IEnumerable<GraphResource> resources) =>
+        [.. resources.OrderBy(resource => PlanTree.Rank(resource.Type)).ThenBy(Name, StringComparer.Ordinal)];
+
+    private static string Kinds(IEnumerable<GraphResource> resources)
+    {
+        const int shown = 3;
+        var kinds = resources.CountBy(resource => PlanTree.Kind(resource.Type)).OrderByDescending(kind => kind.Value).ToList();
+        var most = Words.List(kinds.Take(shown).Select(kind => $"{kind.Key} × {kind.Value}"));
+        return kinds.Count > shown ? $"{most} and others" : most;
+    }
+}

@@ -1,0 +1,76 @@
+using Quorum.Foundation;
+using Quorum.Infra;
+using Quorum.Provisioning.Pinning;
+using Quorum.Settings;
+using Quorum.Stack;
+
+namespace Quorum.Provisioning;
+
+/// <summary>
+/// Deletes the infrastructure except for what holds data. The caller shows <see cref="PlanAsync"/> and asks for
+/// confirmation.
+/// </summary>
+public sealed class DestroyStage(IClock? clock = null, HttpMessageHandler? handler = null)
+{
+    public const string Name = "Destroy";
+
+    internal Func<StackClients>? Clients { get; init; }
+
+    private StackAccess Access => new(clock ?? SystemClock.Instance, handler, Clients);
+
+    /// <summary>Plans from the stack. Without credentials or Pulumi, it goes by what the settings declare.</summary>
+    public static async Task<DestroyPlan> PlanAsync(QuorumSettings settings, IReadOnlyCollection<string> named) =>
+        (await new DestroyStage().PreviewAsync(settings, named, CancellationToken.None)).Plan;
+
+    /// <summary>
+    /// Checks that Pulumi can carry the plan out, before the caller stops the cluster for it. Deletes nothing.
+    /// </summary>
+    /// <exception cref="StageException">The CLI is missing or too old, or the stack cannot be opened.</exception>
+    public static async Task RequireAsync(QuorumSettings settings, DestroyPlan plan, CancellationToken cancellation)
+    {
+        using var stack = await ClusterStack.OpenAsync(new DestroyStage().Access, settings, writes: false, progress: null, cancellation);
+        if (!stack.State.Exists && settings.Cloud == CloudKind.Aws) throw StackWords.NoCluster(stack.State, settings);
+        if (plan.Kept.Count > 0) stack.Engine.RequirePartialDestroy();
+    }
+
+    /// <param name="named">Logical names or URNs of volumes, the snapshot bucket or keys to delete as well.</param>
+    public async Task<StageOutcome> RunAsync(
+        QuorumSettings settings,
+        IReadOnlyCollection<string> named,
+        IProgress<StageProgress> progress,
+        CancellationToken cancellation)
+    {
+        using var stack = await ClusterStack.OpenAsync(Access, settings, writes: true, progress, cancellation);
+        await stack.RepairAsync(cancellation);
+
+        var teardown = new Teardown(stack, named, progress);
+        if (teardown.WithoutAStack is { } nothing) return nothing;
+
+        var plan = await teardown.PlanAsync(cancellation);
+        await teardown.PrepareAsync(plan, cancellation);
+        await teardown.EmptyBucketsAsync(plan, cancellation);
+        return await teardown.RunAsync(plan, cancellation);
+    }
+
+    /// <returns>With the plan, the stack that it is of, or else why that could not be read.</returns>
+    internal async Task<(DestroyPlan Plan, ResourceGraph? Stack, string? Unread)> PreviewAsync(
+        QuorumSettings settings, IReadOnlyCollection<string> named, CancellationToken cancellation)
+    {
+        ClusterStack stack;
+        try
+        {
+            stack = await ClusterStack.OpenAsync(Access, settings, writes: false, progress: null, cancellation);
+        }
+        catch (StageException unread) when (unread is not WrongStackException)
+        {
+            var declared = ResourceGraph.Parse(await GraphExport.ExportAsync(AmiLock.Pinned(settings), settings.Profile));
+            return (DestroyPlan.Of(declared, named), null, unread.Message);
+        }
+
+        using (stack)
+        {
+            var plan = await new Teardown(stack, named, new Progress<StageProgress>()).PlanAsync(cancellation);
+            return (plan, stack.State.Graph, null);
+        }
+    }
+}

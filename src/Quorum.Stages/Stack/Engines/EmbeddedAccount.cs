@@ -1,0 +1,84 @@
+using System.Net.Http.Json;
+using System.Text.Json;
+using Quorum.Foundation;
+using Quorum.Provisioning;
+using Quorum.Settings;
+
+namespace Quorum.Stack.Engines;
+
+/// <summary>The resources of the embedded AWS. These calls take the place of Pulumi's AWS provider.</summary>
+internal sealed class EmbeddedAccount(QuorumSettings settings, HttpClient http) : IDisposable
+{
+    public Task<Report> ReportAsync(CancellationToken cancellation) => AskAsync<Report>("apply", null, cancellation);
+
+    public Task<Listing> ListAsync(CancellationToken cancellation) => AskAsync<Listing>("resources", null, cancellation);
+
+    /// <summary>Tells the account which resources it has. The releases up to format 4 did not store that there.</summary>
+    public Task LearnAsync(IEnumerable<GraphResource> resources, CancellationToken cancellation) =>
+        AskAsync<Report>("resources/learn", resources, cancellation);
+
+    /// <summary>Makes one call. It cannot be cancelled, because nobody would know then whether it has arrived.</summary>
+    public Task CallAsync(PendingOperation operation)
+    {
+        var verb = operation.Kind switch { PendingOperation.Creating => "create", PendingOperation.Deleting => "delete", _ => "update" };
+        var path = $"resources/{verb}/{Uri.EscapeDataString(operation.Resource.Name)}";
+        return AskAsync<JsonElement>(path, [operation.Resource], CancellationToken.None, operation.Resource.Urn);
+    }
+
+    public void Dispose() => http.Dispose();
+
+    private async Task<T> AskAsync<T>(
+        string path, IEnumerable<GraphResource>? resources, CancellationToken cancellation, string? urn = null)
+    {
+        var url = new Uri($"{settings.LocalEndpoint}/_quorum/{path}");
+        try
+        {
+            using var answer = resources is null
+                ? await http.GetAsync(url, cancellation)
+                : await http.PostAsJsonAsync(url, new { config = new { settings.Region }, resources }, cancellation);
+            if (answer.IsSuccessStatusCode) return (await answer.Content.ReadFromJsonAsync<T>(cancellation))!;
+
+            var refusal = await answer.Content.ReadFromJsonAsync<Refusal>(cancellation);
+            throw new RefusedCallException(urn, refusal?.Message ?? $"HTTP {(int)answer.StatusCode}");
+        }
+        catch (Exception lost) when (lost is HttpRequestException or JsonException)
+        {
+            throw new StackException(
+                $"The embedded AWS does not answer on {settings.LocalEndpoint}: {lost.Message}", Advice.To("LocalUp"), lost);
+        }
+    }
+
+    /// <param name="NoLocalMeaning">The resources that have no effect on the embedded AWS and are only recorded.</param>
+    /// <param name="Balancer">The load balancer's address.</param>
+    public sealed record Report(RecordedOnly[] NoLocalMeaning, SlotInstance[] Instances, string? Balancer)
+    {
+        /// <summary>Adds the addresses, which on AWS are known only once an instance runs.</summary>
+        public InfraOutputs Locate(InfraOutputs outputs)
+        {
+            var addresses = Instances.ToDictionary(each => each.Slot, each => each.Address);
+            var slots = outputs.Slots.Select(slot => slot with { Address = addresses.GetValueOrDefault(slot.Name) });
+            return outputs with { Slots = [.. slots], BalancerAddress = Balancer };
+        }
+    }
+
+    public sealed record RecordedOnly(string Type, int Count);
+
+    public sealed record SlotInstance(string Slot, string Address);
+
+    /// <param name="IsOfARelease">The list means nothing until <see cref="LearnAsync"/> has run.</param>
+    public sealed record Listing(bool IsOfARelease, Entry[] Resources);
+
+    /// <param name="AwsId">The id that AWS has chosen. It is null where the id follows from the name.</param>
+    public sealed record Entry(GraphResource Resource, bool IsIntact, string? AwsId);
+
+    private sealed record Refusal(string? Message);
+}
+
+/// <summary>A call to the embedded AWS has ended with an error.</summary>
+internal sealed class RefusedCallException(string? urn, string reason) : StackException(
+    $"The embedded AWS refused {Cause(urn ?? "a call", reason)}", RemedyFor([reason]))
+{
+    public string? Urn => urn;
+
+    public string Reason => reason;
+}

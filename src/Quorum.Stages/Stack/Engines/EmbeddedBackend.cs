@@ -1,0 +1,97 @@
+using System.Text.Json;
+using Quorum.Foundation;
+using Quorum.Provisioning;
+using Quorum.Settings;
+using Quorum.Stack.Graph;
+
+namespace Quorum.Stack.Engines;
+
+/// <summary>
+/// The files of a stack on the embedded AWS: the applied graph, a journal of the calls since it was saved, and a lock.
+/// </summary>
+internal sealed class EmbeddedBackend(QuorumSettings settings, IClock clock)
+{
+    private static readonly JsonSerializerOptions Indented =
+        new(JsonFormats.Readable) { PropertyNamingPolicy = JsonNamingPolicy.CamelCase };
+
+    private readonly string _journal = Path.Combine(settings.LocalFolder, "stack.journal");
+    private readonly string _lock = Path.Combine(settings.LocalFolder, "stack.lock");
+
+    public async Task<StackState> ReadAsync()
+    {
+        var saved = await AppliedGraph.ReadAsync(settings, CancellationToken.None);
+        if (saved is null) return StackState.Missing;
+        if (!File.Exists(_journal)) return new(saved.Graph, []);
+
+        var resources = saved.Graph.Resources.ToDictionary(resource => resource.Urn);
+        var pending = new List<PendingOperation>();
+        foreach (var (operation, succeeded) in File.ReadLines(_journal).Select(LineOf).OfType<Line>())
+        {
+            var urn = operation.Resource.Urn;
+            if (succeeded is null) pending.Add(operation);
+            else if (pending.LastOrDefault()?.Resource.Urn == urn) pending.RemoveAt(pending.Count - 1);
+
+            if (succeeded is not true) continue;
+            if (operation.Kind == PendingOperation.Deleting) resources.Remove(urn);
+            else resources[urn] = operation.Resource;
+        }
+        return new(saved.Graph with { Resources = [.. resources.Values] }, pending);
+    }
+
+    /// <param name="succeeded">Null before the call.</param>
+    public void Note(PendingOperation operation, bool? succeeded) => File.AppendAllText(_journal, TextOf(new(operation, succeeded)));
+
+    public Task SaveAsync(StackState state) => SaveAsync(new(JsonSerializer.Serialize(state.Graph, Indented), null), state.Pending);
+
+    public async Task SaveAsync(AppliedGraph graph, IReadOnlyList<PendingOperation> pending)
+    {
+        await AppliedGraph.SaveAsync(settings, graph, CancellationToken.None);
+        if (pending.Count == 0)
+        {
+            File.Delete(_journal);
+            return;
+        }
+
+        File.WriteAllText($"{_journal}.new", string.Concat(pending.Select(operation => TextOf(new(operation, null)))));
+        File.Move($"{_journal}.new", _journal, overwrite: true);
+    }
+
+    /// <summary>Holds the lock while the command runs. A run that is killed leaves it behind, as it does Pulumi's.</summary>
+    public async Task LockedAsync(Func<Task> command)
+    {
+        if (File.Exists(_lock))
+            throw new StackLockedException(
+                settings.Profile, $"locked by 1 lock(s): {File.ReadAllText(_lock)}", $"rm {Path.GetRelativePath(settings.Root, _lock)}");
+
+        var own = StackLock.OfThisProcess(clock.Now);
+        File.WriteAllText($"{_lock}.new", $"created by {own.User}@{own.Host} (pid {own.Pid}) at {clock.Now.UtcDateTime:s}Z");
+        File.Move($"{_lock}.new", _lock);
+        try
+        {
+            await command();
+        }
+        finally
+        {
+            Unlock();
+        }
+    }
+
+    public void Unlock() => File.Delete(_lock);
+
+    // The line break comes first, so that it also ends a line which a killed run has left unfinished.
+    private static string TextOf(Line line) => $"\n{JsonSerializer.Serialize(line, JsonFormats.Strict)}";
+
+    private static Line? LineOf(string text)
+    {
+        try
+        {
+            return text.Length == 0 ? null : JsonSerializer.Deserialize<Line>(text, JsonFormats.Strict);
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+
+    private sealed record Line(PendingOperation Operation, bool? Succeeded);
+}

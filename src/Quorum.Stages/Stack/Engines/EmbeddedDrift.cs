@@ -1,0 +1,54 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Quorum.Infra.Config;
+using Quorum.Provisioning;
+using Quorum.Stack.Graph;
+
+namespace Quorum.Stack.Engines;
+
+/// <summary>Treats what others have changed on a resource as Pulumi and its provider do.</summary>
+internal static class EmbeddedDrift
+{
+    /// <summary>Returns the inputs that a refresh finds, without the ignored tags and changes.</summary>
+    public static JsonElement Seen(GraphResource known, GraphResource inTheAccount, List<string> ignoredTags)
+    {
+        if (JsonElement.DeepEquals(known.Inputs, inTheAccount.Inputs)) return inTheAccount.Inputs;
+
+        var inputs = JsonObject.Create(inTheAccount.Inputs)!;
+        foreach (var name in known.IgnoreChanges ?? []) Copy(name, known, inputs);
+
+        var ignored = StackTags.KeysIn(inTheAccount.Inputs).Where(key => ignoredTags.Exists(pattern => TagRules.Covers(pattern, key)));
+        foreach (var key in ignored)
+        {
+            if (inputs["tags"] is JsonArray list) list.RemoveAll(tag => $"{tag!["key"]}" == key);
+            else inputs["tags"]!.AsObject().Remove(key);
+        }
+
+        return JsonSerializer.SerializeToElement(inputs);
+    }
+
+    /// <summary>Returns what the account has after an update. The provider removes only what the stack knows of.</summary>
+    public static GraphResource Updated(GraphResource known, GraphResource inTheAccount, GraphResource wanted)
+    {
+        var inputs = JsonObject.Create(wanted.Inputs)!;
+        foreach (var name in (wanted.IgnoreChanges ?? []).Where(HasDrifted)) Copy(name, inTheAccount, inputs);
+
+        var declared = StackTags.KeysIn(known.Inputs).Concat(StackTags.KeysIn(wanted.Inputs));
+        foreach (var key in StackTags.KeysIn(inTheAccount.Inputs).Except(declared))
+        {
+            var value = inTheAccount.Tag(key);
+            if (inputs["tags"] is JsonArray list) list.Add(new JsonObject { ["key"] = key, ["value"] = value });
+            else (inputs["tags"] ??= new JsonObject())[key] = value;
+        }
+
+        return wanted with { Inputs = JsonSerializer.SerializeToElement(inputs) };
+
+        bool HasDrifted(string name) =>
+            known.Input(name) is { } before && inTheAccount.Input(name) is { } now && !JsonElement.DeepEquals(before, now);
+    }
+
+    private static void Copy(string name, GraphResource from, JsonObject to)
+    {
+        if (from.Input(name) is { } value) to[name] = JsonSerializer.SerializeToNode(value);
+    }
+}

@@ -1,0 +1,86 @@
+using System.Diagnostics;
+using System.Globalization;
+
+namespace Quorum.Stack.Engines;
+
+/// <summary>
+/// Interrupts a child process unless it has been interrupted already. Ctrl+C in a terminal reaches the whole process
+/// group, but a cancelled job signals only this process, and a handler cannot tell which it was. So a waiting shell of
+/// the same group sends the interrupt: after a signal to the group, that shell is gone.
+/// </summary>
+internal sealed class InterruptRelay : IDisposable
+{
+    // On Windows, Ctrl+C always reaches every process of the console.
+    private readonly Process? _shell = OperatingSystem.IsWindows()
+        ? null
+        : Process.Start(new ProcessStartInfo("/bin/sh", ["-c", "read -r pid && kill -s INT \"$pid\" 2>/dev/null"])
+        {
+            RedirectStandardInput = true,
+        });
+
+    internal int? ShellId => _shell?.Id;
+
+    /// <param name="arguments">
+    /// Parts of the command line that tell the child from this process's other children.
+    /// </param>
+    public async Task InterruptAsync(params string[] arguments)
+    {
+        if (_shell is null) return;
+
+        var child = Children().FirstOrDefault(each => arguments.All($"{each.Command} ".Contains));
+        if (child.Id is null) return;
+
+        try
+        {
+            await _shell.StandardInput.WriteLineAsync(child.Id);
+        }
+        catch (IOException)
+        {
+            // The signal that ended the shell has reached the child too.
+        }
+        await _shell.WaitForExitAsync();
+    }
+
+    public void Dispose()
+    {
+        _shell?.StandardInput.BaseStream.Dispose();
+        _shell?.Dispose();
+    }
+
+    // Small Linux images have no ps, and macOS has no /proc.
+    private static IEnumerable<(string Id, string Command)> Children()
+    {
+        var self = Environment.ProcessId.ToString(CultureInfo.InvariantCulture);
+        return OperatingSystem.IsLinux() ? ChildrenFromProc(self) : ChildrenFromPs(self);
+    }
+
+    private static IEnumerable<(string Id, string Command)> ChildrenFromProc(string self) =>
+        from folder in Directory.EnumerateDirectories("/proc")
+        where char.IsAsciiDigit(folder[^1]) && ReadOrEmpty($"{folder}/status").Contains($"\nPPid:\t{self}\n")
+        select (Path.GetFileName(folder), ReadOrEmpty($"{folder}/cmdline").Replace('\0', ' '));
+
+    private static IEnumerable<(string Id, string Command)> ChildrenFromPs(string self)
+    {
+        var start = new ProcessStartInfo("/bin/ps", "-A -ww -o pid= -o ppid= -o args=")
+        {
+            RedirectStandardOutput = true,
+        };
+        using var ps = Process.Start(start)!;
+        return from line in ps.StandardOutput.ReadToEnd().Split('\n')
+               let columns = line.Split(' ', 3, StringSplitOptions.RemoveEmptyEntries)
+               where columns.Length == 3 && columns[1] == self
+               select (columns[0], columns[2]);
+    }
+
+    private static string ReadOrEmpty(string file)
+    {
+        try
+        {
+            return File.ReadAllText(file);
+        }
+        catch (Exception goneOrForeign) when (goneOrForeign is IOException or UnauthorizedAccessException)
+        {
+            return "";
+        }
+    }
+}

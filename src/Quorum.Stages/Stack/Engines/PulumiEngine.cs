@@ -1,0 +1,121 @@
+using Pulumi.Automation;
+using Pulumi.Automation.Commands.Exceptions;
+using Pulumi.Automation.Events;
+using Quorum.Foundation;
+using Quorum.Infra;
+using Quorum.Provisioning;
+using Quorum.Settings;
+
+namespace Quorum.Stack.Engines;
+
+/// <summary>A stack on AWS, through Pulumi Automation.</summary>
+/// <param name="writes">False for a run that must leave the backend and the checkout as they are.</param>
+internal sealed class PulumiEngine(QuorumSettings settings, bool writes, IProgress<StageProgress> progress, IClock clock) : IStackEngine
+{
+    private const string NoColor = "never";
+
+    private readonly PulumiSession _session = new(settings);
+    private WorkspaceStack? _stack;
+    private Action? _restoreStackFile;
+
+    private WorkspaceStack Stack => _stack ?? throw new InvalidOperationException("The stack is not open.");
+
+    private string StackFile => Path.Combine(settings.Root, "infra", $"Pulumi.{settings.Profile}.yaml");
+
+    public async Task<StackState> ReadAsync(CancellationToken cancellation)
+    {
+        await OpenAsync(create: false, cancellation);
+        return _stack is null ? StackState.Missing : PulumiExport.Read(await _session.ExportAsync(_stack, cancellation));
+    }
+
+    public async Task ConfigureAsync(InfraConfig config, CancellationToken cancellation)
+    {
+        await OpenAsync(create: writes, cancellation);
+        if (!writes) _restoreStackFile ??= RememberStackFile();
+
+        var before = File.Exists(StackFile) ? File.ReadAllText(StackFile) : "";
+        var values = PulumiSession.Configuration(config, before.Contains(PulumiSession.IgnoreTags, StringComparison.Ordinal));
+        await RunAsync("configure", _ => Stack.SetAllConfigAsync(values, cancellation));
+    }
+
+    public async Task<StackPlan> PreviewAsync(bool refresh, CancellationToken cancellation)
+    {
+        var events = new PulumiEvents();
+        try
+        {
+            await Stack.PreviewAsync(new() { Color = NoColor, Refresh = refresh, OnEvent = events.Add }, cancellation);
+        }
+        catch (CommandException failed)
+        {
+            if (!events.MetOnlyProtection) throw _session.Explain("preview", failed, events.Causes);
+        }
+        return events.Plan;
+    }
+
+    public Task ApplyAsync(bool refresh, CancellationToken cancellation) => UpdateAsync(
+        "update",
+        listener => Stack.UpAsync(new() { Color = NoColor, Refresh = refresh, Message = "ProvisionInfra", OnEvent = listener }),
+        cancellation);
+
+    public Task DestroyAsync(IReadOnlyList<string> kept, CancellationToken cancellation) => UpdateAsync(
+        "destroy",
+        listener => Stack.DestroyAsync(new() { Color = NoColor, Exclude = [.. kept], Message = "Destroy", OnEvent = listener }),
+        cancellation);
+
+    public Task RefreshAsync(CancellationToken cancellation) =>
+        UpdateAsync("refresh", listener => Stack.RefreshAsync(new() { Color = NoColor, OnEvent = listener }), cancellation);
+
+    public Task UnprotectAsync(string urn, CancellationToken cancellation) =>
+        RunAsync("lift a protection in", _ => Stack.State.UnprotectAsync(urn, cancellation));
+
+    public async Task MendAsync(StackMend mend, CancellationToken cancellation)
+    {
+        var mended = PulumiExport.Mend(await _session.ExportAsync(Stack, cancellation), mend);
+        await RunAsync("mend", _ => Stack.ImportStackAsync(StackDeployment.FromJsonString(mended), CancellationToken.None));
+    }
+
+    public Task UnlockAsync() => RunAsync("unlock", _ => Stack.CancelAsync(CancellationToken.None));
+
+    public void RequirePartialDestroy() =>
+        PulumiCommandCheck.ThrowIfTooOld(Stack.Workspace.PulumiVersion, PulumiCommandCheck.OldestToExclude, "Destroy");
+
+    public void Dispose()
+    {
+        _restoreStackFile?.Invoke();
+        _stack?.Dispose();
+    }
+
+    private async Task OpenAsync(bool create, CancellationToken cancellation)
+    {
+        _stack ??= await _session.OpenAsync(create, cancellation);
+        if (_stack is not null) PulumiCommandCheck.ThrowIfTooOld(_stack.Workspace.PulumiVersion);
+    }
+
+    /// <summary>The engine reads its configuration from this file, so even a preview writes it.</summary>
+    private Action RememberStackFile()
+    {
+        var file = StackFile;
+        if (!File.Exists(file)) return () => File.Delete(file);
+
+        var before = File.ReadAllBytes(file);
+        return () => File.WriteAllBytes(file, before);
+    }
+
+    private Task UpdateAsync(string verb, Func<Action<EngineEvent>, Task> update, CancellationToken cancellation) =>
+        RunAsync(verb, events => new PulumiUpdates(Stack, progress, clock).RunAsync(update, events, cancellation));
+
+    private async Task RunAsync(string verb, Func<PulumiEvents, Task> command)
+    {
+        var events = new PulumiEvents();
+        try
+        {
+            await command(events);
+        }
+        catch (CommandException failed)
+        {
+            var failure = _session.Explain(verb, failed, events.Causes);
+            failure.FailedCreates = events.FailedCreates;
+            throw failure;
+        }
+    }
+}

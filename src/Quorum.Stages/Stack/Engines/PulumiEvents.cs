@@ -1,0 +1,96 @@
+using System.Collections.Concurrent;
+using System.Text.Json;
+using Pulumi.Automation;
+using Pulumi.Automation.Events;
+using Quorum.Provisioning;
+using Quorum.Stack.Graph;
+
+namespace Quorum.Stack.Engines;
+
+/// <summary>Collects the events of one command, and reads its plan and the causes of its failure from them.</summary>
+internal sealed class PulumiEvents
+{
+    private readonly ConcurrentQueue<PlannedStep> _steps = [];
+    private readonly ConcurrentQueue<DiagnosticEvent> _errors = [];
+    private readonly ConcurrentQueue<string> _tags = [], _drifted = [];
+    private readonly ConcurrentQueue<GraphResource> _creates = [], _failedCreates = [], _gone = [];
+    private volatile bool _changesOutputs, _changesProtection;
+    private volatile int _same;
+
+    /// <summary>A provider may tell one error twice, so only the last of each resource counts.</summary>
+    public IReadOnlyList<string> Causes => [.. _errors.GroupBy(error => error.Urn).Select(errors => CauseOf(errors.Last()))];
+
+    /// <summary>A preview that meets a protection fails, and still sends its steps.</summary>
+    public bool MetOnlyProtection => Blocked.Any() && _errors.All(IsAboutProtection);
+
+    public IReadOnlyList<GraphResource> FailedCreates => [.. _failedCreates];
+
+    public StackPlan Plan => new([.. _steps], _same, _changesOutputs || _changesProtection, [.. Blocked])
+    {
+        PresentTags = [.. _tags.Distinct()],
+        Creates = [.. _creates],
+        Gone = [.. _gone],
+        Drifted = [.. _drifted],
+    };
+
+    private IEnumerable<PlannedStep> Blocked =>
+        from error in _errors.Where(IsAboutProtection).DistinctBy(error => error.Urn)
+        where !string.IsNullOrEmpty(error.Urn)
+        select new PlannedStep(error.Urn!, error.Urn!.Split("::")[^2].Split('$')[^1], OperationType.Delete);
+
+    public static bool Changes(OperationType operation) =>
+        operation is not (OperationType.Same or OperationType.Read or OperationType.Refresh);
+
+    public void Add(EngineEvent told)
+    {
+        if (told.ResourcePreEvent?.Metadata is { } step && Changes(step.Op)) _steps.Enqueue(new(step.Urn, step.Type, step.Op));
+        if (told.ResourcePreEvent?.Metadata is { Op: OperationType.Update, Old: { } present })
+        {
+            foreach (var key in StackTags.KeysIn(OutputsOf(present))) _tags.Enqueue(key);
+        }
+
+        if (CreatedBy(told.ResourcePreEvent?.Metadata) is { } wanted) _creates.Enqueue(wanted);
+        if (CreatedBy(told.ResourceOperationFailedEvent?.Metadata) is { } failed) _failedCreates.Enqueue(failed);
+        if (told.ResourceOutputsEvent?.Metadata is { Op: OperationType.Refresh } refresh) AddRefresh(refresh);
+
+        if (told.SummaryEvent?.ResourceChanges is { } counts) _same = counts.GetValueOrDefault(OperationType.Same);
+        if (told.DiagnosticEvent is { Severity: "error" } error && error.Message.Trim() is not ("update failed" or "preview failed"))
+            _errors.Enqueue(error);
+
+        if (told.ResourceOutputsEvent?.Metadata is not { Op: OperationType.Same, Old: { } old, New: { } now } done) return;
+        if (old.Protect is true != now.Protect is true) _changesProtection = true;
+
+        // The root resource ends twice, and only its last event has the new outputs.
+        if (done.Type == PulumiExport.RootType) _changesOutputs = !JsonElement.DeepEquals(OutputsOf(old), OutputsOf(now));
+    }
+
+    // A refresh rewrites some inputs although nothing has changed, so only the outputs tell drift.
+    private void AddRefresh(StepEventMetadata refresh)
+    {
+        if (refresh.Old is not { Custom: true } old) return;
+
+        if (refresh.New is null) _gone.Enqueue(ResourceOf(refresh, old) with { Id = old.Id });
+        else if (!JsonElement.DeepEquals(OutputsOf(old), OutputsOf(refresh.New))) _drifted.Enqueue(refresh.Urn);
+    }
+
+    private static GraphResource? CreatedBy(StepEventMetadata? step) =>
+        step is { Op: OperationType.Create, New: { Custom: true } state } ? ResourceOf(step, state) : null;
+
+    private static GraphResource ResourceOf(StepEventMetadata step, StepEventStateMetadata state) => new(
+        step.Type, step.Urn.Split("::")[^1], step.Urn, state.Parent, Custom: true,
+        JsonSerializer.SerializeToElement(state.Inputs), Id: null, Dependencies: [], state.Protect is true);
+
+    private static JsonElement OutputsOf(StepEventStateMetadata state) => JsonSerializer.SerializeToElement(state.Outputs);
+
+    private static bool IsAboutProtection(DiagnosticEvent error) =>
+        error.Message.Contains("marked for protection", StringComparison.Ordinal)
+        || error.Message.Contains("because it is protected", StringComparison.Ordinal);
+
+    private static string CauseOf(DiagnosticEvent error)
+    {
+        var lines = error.Message.Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+        var withoutTrace = lines.Where(line => !line.StartsWith("at ", StringComparison.Ordinal));
+        var reason = string.Join(' ', withoutTrace).TrimEnd(':');
+        return string.IsNullOrEmpty(error.Urn) ? reason : StackException.Cause(error.Urn, reason);
+    }
+}

@@ -1,0 +1,118 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Quorum.Provisioning;
+
+namespace Quorum.Stack.Engines;
+
+/// <summary>Reads and mends the document of <c>pulumi stack export</c>.</summary>
+internal static class PulumiExport
+{
+    public const string RootType = "pulumi:pulumi:Stack";
+
+    private const string Resources = "resources", Pending = "pending_operations";
+
+    public static StackState Read(JsonElement export)
+    {
+        var resources = Items(export, Resources);
+        var outputs = At(Array.Find(resources, resource => Text(resource, "type") == RootType), "outputs");
+        var graph = StackState.Missing.Graph with { Resources = [.. resources.Select(ResourceOf)] };
+        if (outputs.ValueKind == JsonValueKind.Object) graph = graph with { Outputs = outputs };
+
+        var pending = Items(export, Pending)
+            .Select(operation => new PendingOperation(Text(operation, "type") ?? "", ResourceOf(At(operation, "resource"))));
+        var found = resources.Select(resource => (Urn: Text(resource, "urn") ?? "", At(resource, "outputs")));
+        return new(graph, [.. pending]) { Owner = StackOwner.Of(export), Outputs = found.DistinctBy(each => each.Urn).ToDictionary() };
+    }
+
+    /// <summary>Pulumi's own <c>refresh --import-pending-creates</c> would drop the entries, and adopt nothing.</summary>
+    public static string Mend(JsonElement export, StackMend mend)
+    {
+        var document = JsonObject.Create(export)!;
+        var deployment = document["deployment"]!.AsObject();
+        var resources = (deployment[Resources] ??= new JsonArray()).AsArray();
+
+        var pending = (deployment[Pending]?.AsArray() ?? []).Select(operation => operation!["resource"]).ToList();
+        deployment.Remove(Pending);
+        if (mend.Pending.Count > 0) deployment[Pending] = new JsonArray([.. mend.Pending.Select(Creating)]);
+        foreach (var resource in mend.Adopted) Adopt(resource);
+
+        resources.RemoveAll(resource => mend.Forgotten.Contains(UrnOf(resource)));
+        foreach (var list in resources.SelectMany(DependenciesOf)) list.RemoveAll(urn => mend.Forgotten.Contains($"{urn}"));
+
+        foreach (var resource in resources.Where(resource => mend.Protected.Contains(UrnOf(resource)))) resource!["protect"] = true;
+        return document.ToJsonString();
+
+        JsonObject Creating(GraphResource resource) => new() { ["resource"] = EntryOf(resource), ["type"] = PendingOperation.Creating };
+
+        // A successor takes the place of the former resource, because each entry must stand before those that need it.
+        void Adopt(GraphResource resource)
+        {
+            var entry = resources.FirstOrDefault(each => UrnOf(each) == resource.Urn)?.AsObject();
+            if (entry is null) resources.Add(entry = EntryOf(resource));
+
+            entry["id"] = resource.Id;
+            entry.Remove("outputs");
+        }
+
+        JsonObject EntryOf(GraphResource resource)
+        {
+            var entry = pending.Find(each => UrnOf(each) == resource.Urn)?.DeepClone() ?? JsonSerializer.SerializeToNode(
+                new { resource.Urn, resource.Custom, resource.Type, resource.Inputs, resource.Parent, resource.Protect },
+                JsonSerializerOptions.Web)!;
+            DropDeadReferences(entry.AsObject(), resources);
+            return entry.AsObject();
+        }
+    }
+
+    /// <summary>An entry can be older than later updates, and the engine refuses a state that refers to what is gone.</summary>
+    private static void DropDeadReferences(JsonObject resource, JsonArray resources)
+    {
+        var urns = resources.Select(UrnOf).ToHashSet();
+        foreach (var list in DependenciesOf(resource)) list.RemoveAll(urn => !urns.Contains($"{urn}"));
+        if (!urns.Contains($"{resource["parent"]}")) resource.Remove("parent");
+
+        var providers = resources.Select(each => $"{UrnOf(each)}::{each!["id"]}").ToList();
+        if (!providers.Contains($"{resource["provider"]}"))
+            resource["provider"] = providers.FindLast(each => each.Contains("::pulumi:providers:aws::default", StringComparison.Ordinal));
+    }
+
+    private static IEnumerable<JsonArray> DependenciesOf(JsonNode? resource)
+    {
+        var byProperty = (resource!["propertyDependencies"]?.AsObject() ?? []).Select(property => property.Value);
+        return byProperty.Append(resource["dependencies"]).OfType<JsonArray>();
+    }
+
+    private static string UrnOf(JsonNode? resource) => $"{resource!["urn"]}";
+
+    private static GraphResource ResourceOf(JsonElement resource)
+    {
+        var urn = Text(resource, "urn") ?? "";
+        var type = Text(resource, "type") ?? "";
+        var dependencies = List(At(resource, "dependencies")).Select(each => $"{each}").ToList();
+
+        // A provider is nothing in the account, and an external resource is only read.
+        var isOwned = Is("custom") && !Is("external") && !type.StartsWith("pulumi:", StringComparison.Ordinal);
+        return new(
+            type, urn.Split("::")[^1], urn, Text(resource, "parent"), isOwned,
+            At(resource, "inputs"), Text(resource, "id"), dependencies, Is("protect"));
+
+        bool Is(string name) => At(resource, name).ValueKind == JsonValueKind.True;
+    }
+
+    private static JsonElement[] List(JsonElement list) => list.ValueKind == JsonValueKind.Array ? [.. list.EnumerateArray()] : [];
+
+    public static JsonElement[] Items(JsonElement export, string name) => List(At(export, "deployment", name));
+
+    public static string? Text(JsonElement value, params ReadOnlySpan<string> path) =>
+        At(value, path) is { ValueKind: JsonValueKind.String } text ? text.GetString() : null;
+
+    public static JsonElement At(JsonElement value, params ReadOnlySpan<string> path)
+    {
+        foreach (var name in path)
+        {
+            if (value.ValueKind != JsonValueKind.Object || !value.TryGetProperty(name, out value)) return default;
+        }
+
+        return value;
+    }
+}

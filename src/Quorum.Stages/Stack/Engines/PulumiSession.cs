@@ -1,0 +1,137 @@
+using System.ComponentModel;
+using System.Text.Json;
+using Pulumi.Automation;
+using Pulumi.Automation.Commands.Exceptions;
+using Quorum.Foundation;
+using Quorum.Infra;
+using Quorum.Provisioning;
+using Quorum.Settings;
+
+namespace Quorum.Stack.Engines;
+
+/// <summary>This profile's stack of the program in <c>infra/</c>, opened through Pulumi Automation.</summary>
+internal sealed class PulumiSession(QuorumSettings settings)
+{
+    public const string IgnoreTags = "aws:ignoreTags";
+
+    private static readonly string[] PassphraseVariables = ["PULUMI_CONFIG_PASSPHRASE", "PULUMI_CONFIG_PASSPHRASE_FILE"];
+
+    /// <returns>Null when the stack is missing and is not to be created.</returns>
+    public async Task<WorkspaceStack?> OpenAsync(bool create, CancellationToken cancellation)
+    {
+        PulumiCommandCheck.ThrowIfMissing(Environment.GetEnvironmentVariable("PATH"));
+        CheckSecrets(Environment.GetEnvironmentVariable);
+        var args = new LocalProgramArgs(settings.Profile, Path.Combine(settings.Root, "infra"))
+        {
+            SecretsProvider = settings.Infra.SecretsProvider is { Length: > 0 } provider ? provider : null,
+            EnvironmentVariables = new Dictionary<string, string?>
+            {
+                ["PULUMI_SKIP_UPDATE_CHECK"] = "true",
+                // A clean checkout has no stack file that says how the state is encrypted. The state says it itself.
+                ["PULUMI_FALLBACK_TO_STATE_SECRETS_MANAGER"] = "true",
+                ["AWS_REGION"] = settings.Region,
+            },
+        };
+        if (settings.Infra.StateBackend is { Length: > 0 } backend) args.EnvironmentVariables["PULUMI_BACKEND_URL"] = backend;
+
+        // A null value removes the variable from what the CLI inherits.
+        foreach (var name in PulumiVariables.Harmful()) args.EnvironmentVariables[name] = null;
+
+        try
+        {
+            return create
+                ? await LocalWorkspace.CreateOrSelectStackAsync(args, cancellation)
+                : await LocalWorkspace.SelectStackAsync(args, cancellation);
+        }
+        catch (StackNotFoundException) when (!create)
+        {
+            return null;
+        }
+        catch (CommandException failed)
+        {
+            throw Explain("open", failed);
+        }
+        catch (Exception other) when (other is InvalidOperationException or Win32Exception)
+        {
+            throw new StageException(
+                $"The Pulumi CLI cannot be used: {other.Message}", "Check that `pulumi version` works in this terminal", other);
+        }
+    }
+
+    /// <summary>Returns the stack's state, with its secrets in the clear.</summary>
+    public async Task<JsonElement> ExportAsync(WorkspaceStack stack, CancellationToken cancellation)
+    {
+        try
+        {
+            var export = await stack.ExportStackAsync(cancellation);
+            return export.Json;
+        }
+        catch (CommandException failed)
+        {
+            // The exception quotes the standard output, where a part of the export may stand.
+            throw new StackException(
+                $"Pulumi could not read the stack {settings.Profile}: {ErrorOutput(failed)}",
+                $"{ByHand("stack")} shows the same, with more detail");
+        }
+    }
+
+    /// <summary>The settings as the engine's configuration, with the keys that a person would set by hand. None is secret.</summary>
+    /// <param name="ignoredTagsBefore">The stack's file has such a list, which would stay unless it is set again.</param>
+    public static Dictionary<string, ConfigValue> Configuration(InfraConfig config, bool ignoredTagsBefore = false)
+    {
+        var values = config.ToKeys().ToDictionary(pair => $"{InfraProgram.Project}:{pair.Key}", pair => new ConfigValue(pair.Value));
+        values["aws:region"] = new(config.Region);
+        // The provider refuses to work in any other account.
+        values["aws:allowedAccountIds"] = new($"[\"{config.AccountId}\"]");
+        if (config.IgnoreTags.Count > 0 || ignoredTagsBefore) values[IgnoreTags] = new(IgnoreList(config));
+        return values;
+    }
+
+    private static string IgnoreList(InfraConfig config)
+    {
+        var isPrefix = config.IgnoreTags.ToLookup(pattern => pattern.EndsWith('*'));
+        return JsonSerializer.Serialize(new { keys = isPrefix[false], keyPrefixes = isPrefix[true].Select(prefix => prefix[..^1]) });
+    }
+
+    /// <param name="verb">What Pulumi was to do with the stack.</param>
+    /// <param name="causes">What the engine's events say. Without any, the error output counts.</param>
+    public StackException Explain(string verb, CommandException failed, IReadOnlyList<string>? causes = null)
+    {
+        if (failed is ConcurrentUpdateException)
+            return new StackLockedException(settings.Profile, failed.Message, $"{ByHand("cancel")} --yes");
+
+        if (failed.Message.Contains("PULUMI_ACCESS_TOKEN must be set", StringComparison.Ordinal))
+            return new(
+                $"{InfraOptions.Parameter} names no stateBackend, and nobody is logged in to Pulumi's own service.",
+                $"name one, or log in: pulumi login, in Actions the secret PULUMI_ACCESS_TOKEN ({Advice.Docs("getting-to-aws")})",
+                failed);
+
+        var log = new ArtifactStore(settings.ArtifactsFolder, Redaction.Shared).WriteText("pulumi.log", failed.Message);
+        return StackException.Of(
+            $"Pulumi could not {verb} the stack {settings.Profile}",
+            causes is [_, ..] ? causes : [ErrorOutput(failed)],
+            $"Pulumi's whole output is in {Path.GetRelativePath(settings.Root, log)}",
+            failed);
+    }
+
+    private static string ErrorOutput(CommandException failed) =>
+        failed.Message.Split("\nstderr:") is [_, .., var errors] && errors.Trim() is [_, ..] text ? text : "it ended without a reason";
+
+    // Without the variable, the CLI would use the backend that the person last logged in to.
+    private string ByHand(string command)
+    {
+        var backend = settings.Infra.StateBackend is { Length: > 0 } url ? $"PULUMI_BACKEND_URL='{url}' " : "";
+        return $"cd infra && {backend}pulumi {command} --stack {settings.Profile}";
+    }
+
+    private void CheckSecrets(Func<string, string?> environment)
+    {
+        var passphrase = settings.Infra.SecretsProvider is "" or "passphrase";
+        // Pulumi's own service keeps the key. With a state backend of your own the passphrase must be set, even when it is empty.
+        if (passphrase && settings.Infra.StateBackend != "" && PassphraseVariables.All(name => environment(name) is null))
+            throw new StageException(
+                $"The state backend {settings.Infra.StateBackend} needs a passphrase or a key to encrypt with.",
+                $"Set {PassphraseVariables[0]} (it may be empty), or give secretsProvider=awskms://alias/NAME?region={settings.Region} "
+                    + $"in {InfraOptions.Parameter}");
+    }
+}

@@ -1,0 +1,73 @@
+using Pulumi.Automation;
+using Pulumi.Automation.Commands.Exceptions;
+using Pulumi.Automation.Events;
+using Quorum.Foundation;
+using Quorum.Provisioning;
+
+namespace Quorum.Stack.Engines;
+
+/// <summary>Runs a command of the engine with its progress, so that an interrupt leaves no lock behind.</summary>
+internal sealed class PulumiUpdates(WorkspaceStack stack, IProgress<StageProgress> progress, IClock clock)
+{
+    /// <summary>
+    /// An interrupt waits this long for the engine's first event. An earlier interrupt may end the CLI and leave the
+    /// lock behind.
+    /// </summary>
+    private static readonly TimeSpan StartLimit = TimeSpan.FromSeconds(20);
+
+    /// <summary>
+    /// Runs a refresh, an update or a destroy. When cancelled, the engine finishes the resources it is working on.
+    /// </summary>
+    /// <param name="update">
+    /// Gets the listener for the engine's events. It must pass on no token: the SDK would kill the CLI.
+    /// </param>
+    public async Task RunAsync(Func<Action<EngineEvent>, Task> update, PulumiEvents events, CancellationToken cancellation)
+    {
+        // The engine must get exactly one interrupt: after a second one it abandons the operations that are under way.
+        using var relay = new InterruptRelay();
+        cancellation.ThrowIfCancellationRequested();
+        var started = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var running = update(engineEvent =>
+        {
+            started.TrySetResult();
+            events.Add(engineEvent);
+            Report(engineEvent);
+        });
+        try
+        {
+            await running.WaitAsync(cancellation);
+        }
+        catch (Exception ended)
+            when (ended is OperationCanceledException or CommandException && cancellation.IsCancellationRequested)
+        {
+            await Task.WhenAny(running, started.Task, clock.Delay(StartLimit, CancellationToken.None));
+            await relay.InterruptAsync(" --exec-kind", $" --stack {stack.Name} ");
+            await running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (!running.IsCompletedSuccessfully)
+                throw new OperationCanceledException(
+                    $"The update of {stack.Name} was stopped.", running.Exception, cancellation);
+        }
+    }
+
+    private void Report(EngineEvent engineEvent)
+    {
+        if (engineEvent.ResourcePreEvent?.Metadata is { } begun && PulumiEvents.Changes(begun.Op))
+            progress.Report(new(Name(begun), $"{begun.Op}".ToLowerInvariant()));
+        else if (engineEvent.ResourceOutputsEvent?.Metadata is { } done && PulumiEvents.Changes(done.Op))
+            progress.Report(new(Name(done), "done", 1));
+        else if (engineEvent.ResourceOperationFailedEvent?.Metadata is { } failed)
+            progress.Report(new(Name(failed), "failed"));
+        else if (engineEvent.DiagnosticEvent is { Severity: "error" or "warning", Ephemeral: not true } said)
+            progress.Report(new(SourceName(said.Urn), said.Severity, Detail: said.Message.Trim()));
+    }
+
+    private static string SourceName(string? urn)
+    {
+        if (string.IsNullOrEmpty(urn)) return "pulumi";
+
+        var lastSeparator = urn.LastIndexOf("::", StringComparison.Ordinal);
+        return urn[(lastSeparator + 2)..];
+    }
+
+    private static string Name(StepEventMetadata step) => new PlannedStep(step.Urn, step.Type, step.Op).Name;
+}

@@ -1,0 +1,47 @@
+using Quorum.Settings;
+
+namespace Quorum.Stack.Engines;
+
+/// <summary>Finds the environment variables that would change what Pulumi does to the stack, or make its state less safe.</summary>
+internal static class PulumiVariables
+{
+    /// <summary>Pulumi reads each of its flags from a variable with this prefix. A flag that we do not know counts as harmful.</summary>
+    private const string OptionPrefix = "PULUMI_OPTION_";
+
+    /// <summary>These flags enforce a company's policies, or only affect speed and diagnostics.</summary>
+    private static readonly string[] HarmlessOptions =
+    [
+        "COLOR", "EMOJI", "NON_INTERACTIVE", "OTEL_TRACES", "PARALLEL", "POLICY_PACK", "POLICY_PACK_CONFIG", "PROFILING",
+        "SUPPRESS_OUTPUTS", "SUPPRESS_PERMALINK", "SUPPRESS_PROGRESS", "TRACING", "VERBOSE",
+    ];
+
+    private static readonly string[] HarmfulSwitches =
+    [
+        // A killed update would leave resources that the state does not have.
+        "PULUMI_SKIP_CHECKPOINTS",
+
+        // An update would keep changing resources after a step has failed.
+        "PULUMI_CONTINUE_ON_ERROR",
+
+        // The guards rely on how the engine compares, previews and refreshes.
+        "PULUMI_DISABLE_PROVIDER_PREVIEW", "PULUMI_ENABLE_LEGACY_DIFF", "PULUMI_ENABLE_LEGACY_REFRESH_DIFF", "PULUMI_RUN_PROGRAM",
+    ];
+
+    /// <summary>Returns the names of the harmful variables that this process has.</summary>
+    public static IEnumerable<string> Harmful() =>
+        Environment.GetEnvironmentVariables().Keys.Cast<string>().Where(IsHarmful).Order(StringComparer.Ordinal);
+
+    public static IEnumerable<string> Warnings(QuorumSettings settings) =>
+        settings.Cloud == CloudKind.Aws ? Harmful().Select(WarningOf) : [];
+
+    private static string WarningOf(string name) =>
+        $"{name} is not passed to Pulumi, because it could change what an update does or records. Unset it to silence this warning";
+
+    private static bool IsHarmful(string variable)
+    {
+        var name = OperatingSystem.IsWindows() ? variable.ToUpperInvariant() : variable;
+        return name.StartsWith(OptionPrefix, StringComparison.Ordinal)
+            ? !HarmlessOptions.Contains(name[OptionPrefix.Length..])
+            : HarmfulSwitches.Contains(name);
+    }
+}

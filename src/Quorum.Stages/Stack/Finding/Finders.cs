@@ -1,0 +1,84 @@
+using Quorum.Provisioning;
+using Quorum.Stack.Graph;
+
+namespace Quorum.Stack.Finding;
+
+/// <summary>What the account may have of a resource whose create has no known end.</summary>
+/// <param name="Ids">As <c>pulumi import</c> takes them.</param>
+/// <param name="Doubt">Says why it must not be adopted.</param>
+internal sealed record Found(IReadOnlyList<string> Ids, string? Doubt = null)
+{
+    public static Found Unknown { get; } = new([], "Quorum cannot look it up");
+
+    /// <summary>The id was made from the inputs, so the account has at most one such thing.</summary>
+    public bool IsAName { get; init; }
+}
+
+internal delegate Task<Found> Finder(Lookup lookup, GraphResource resource);
+
+/// <summary>Says for each type of the graph how a resource is found again from its inputs.</summary>
+internal static class Finders
+{
+    /// <summary>Anybody can have taken a name. So what these find stays only if <see cref="Ownership"/> proves it.</summary>
+    public static IReadOnlyDictionary<string, Finder> ByName { get; } = new Dictionary<string, Finder>
+    {
+        ["aws:lb/listener:Listener"] = (lookup, listener) => lookup.ListenerAsync(listener),
+        ["aws:lb/loadBalancer:LoadBalancer"] = (lookup, balancer) => lookup.BalancingAsync("LoadBalancer", balancer),
+        ["aws:lb/targetGroup:TargetGroup"] = (lookup, targets) => lookup.BalancingAsync("TargetGroup", targets),
+
+        // The id follows from the inputs. If AWS has no such thing, the refresh after the adoption drops it again.
+        [AwsTypes.Group] = Named("{name}"),
+        ["aws:cloudwatch/dashboard:Dashboard"] = Named("{dashboardName}"),
+        [AwsTypes.LogGroup] = Named("{name}"),
+        ["aws:cloudwatch/metricAlarm:MetricAlarm"] = Named("{name}"),
+        ["aws:ec2/route:Route"] = Named("{routeTableId}_{destinationCidrBlock}"),
+        [AwsTypes.EcsCluster] = Named("{name}"),
+        ["aws:iam/instanceProfile:InstanceProfile"] = Named("{name}"),
+        [AwsTypes.GitHubProvider] = Named("arn:aws:iam::{ACCOUNT}:oidc-provider/{url}"),
+        ["aws:iam/policy:Policy"] = Named("arn:aws:iam::{ACCOUNT}:policy{path}{name}"),
+        ["aws:iam/role:Role"] = Named("{name}"),
+        ["aws:iam/rolePolicy:RolePolicy"] = Named("{role}:{name}"),
+        ["aws:iam/rolePolicyAttachment:RolePolicyAttachment"] = Named("{role}/{policyArn}"),
+        ["aws:kms/alias:Alias"] = Named("{name}"),
+        ["aws:route53/record:Record"] = Named("{zoneId}_{name}_{type}"),
+        [AwsTypes.Bucket] = Named("{bucket}"),
+        ["aws:s3/bucketLifecycleConfiguration:BucketLifecycleConfiguration"] = Named("{bucket}"),
+        ["aws:s3/bucketPolicy:BucketPolicy"] = Named("{bucket}"),
+        [AwsTypes.PublicAccessBlock] = Named("{bucket}"),
+        ["aws:s3/bucketServerSideEncryptionConfiguration:BucketServerSideEncryptionConfiguration"] = Named("{bucket}"),
+        ["aws:s3/bucketVersioning:BucketVersioning"] = Named("{bucket}"),
+        ["aws:sns/topic:Topic"] = Named("arn:aws:sns:{REGION}:{ACCOUNT}:{name}"),
+        ["aws:ssm/document:Document"] = Named("{name}"),
+        ["aws:ssm/parameter:Parameter"] = Named("{name}"),
+    };
+
+    public static IReadOnlyDictionary<string, Finder> ByType { get; } = new Dictionary<string, Finder>(ByName)
+    {
+        // These get their tags in the call that creates them.
+        [AwsTypes.Volume] = Tagged("DescribeVolumes", "volumeId"),
+        [AddressQuota.Type] = Tagged("DescribeAddresses", "allocationId"),
+        ["aws:ec2/internetGateway:InternetGateway"] = Tagged("DescribeInternetGateways", "internetGatewayId"),
+        ["aws:ec2/launchTemplate:LaunchTemplate"] = Tagged("DescribeLaunchTemplates", "launchTemplateId"),
+        ["aws:ec2/natGateway:NatGateway"] = Tagged("DescribeNatGateways", "natGatewayId"),
+        ["aws:ec2/routeTable:RouteTable"] = Tagged("DescribeRouteTables", "routeTableId"),
+        [AwsTypes.SecurityGroup] = Tagged("DescribeSecurityGroups", "groupId"),
+        ["aws:ec2/subnet:Subnet"] = Tagged("DescribeSubnets", "subnetId"),
+        ["aws:ec2/vpc:Vpc"] = Tagged("DescribeVpcs", "vpcId"),
+        ["aws:ec2/vpcEndpoint:VpcEndpoint"] = Tagged("DescribeVpcEndpoints", "vpcEndpointId"),
+        ["aws:ec2/vpcEndpointService:VpcEndpointService"] = Tagged("DescribeVpcEndpointServiceConfigurations", "serviceId"),
+
+        // These get their tags later, or cannot be listed by them.
+        ["aws:ec2/routeTableAssociation:RouteTableAssociation"] = (lookup, association) => lookup.AssociationAsync(association),
+        [AwsTypes.Key] = (lookup, key) => lookup.KeyAsync(key),
+        ["aws:route53/zone:Zone"] = (lookup, zone) => lookup.ZoneAsync(zone),
+        ["aws:vpc/securityGroupEgressRule:SecurityGroupEgressRule"] = (lookup, rule) => lookup.RuleAsync(rule, isEgress: true),
+        [AwsTypes.IngressRule] = (lookup, rule) => lookup.RuleAsync(rule, isEgress: false),
+
+        // SNS lists no id before the confirmation. A second subscription of an address is the same as the first.
+        ["aws:sns/topicSubscription:TopicSubscription"] = (_, _) => Task.FromResult(new Found([])),
+    };
+
+    private static Finder Named(string pattern) => (lookup, resource) => Task.FromResult(lookup.Named(pattern, resource));
+
+    private static Finder Tagged(string call, string id) => (lookup, resource) => lookup.TaggedAsync(call, id, resource);
+}

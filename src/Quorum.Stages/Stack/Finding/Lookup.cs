@@ -1,0 +1,205 @@
+using System.Text.Json;
+using System.Xml.Linq;
+using Amazon.KeyManagementService;
+using Amazon.Runtime;
+using Quorum.Clients.Aws;
+using Quorum.Provisioning;
+using static Quorum.Clients.Aws.QueryCall;
+
+namespace Quorum.Stack.Finding;
+
+/// <summary>Asks AWS for one resource. Most calls use no SDK, because a NuGet feed may lack the packages of their services.</summary>
+/// <param name="clientOf">Makes a client that signs for a service, and has its address.</param>
+internal sealed class Lookup(
+    Func<string, HttpClient> clientOf, Func<IAmazonKeyManagementService> kms, string account, string region, CancellationToken cancellation)
+{
+    private const string AnyProtocol = "-1";
+
+    private static readonly string[] Ended = ["deleting", "deleted", "failed"];
+
+    /// <summary>Fails as <see cref="AwsFailures.Classify"/> does.</summary>
+    public async Task<Found> FindAsync(GraphResource resource)
+    {
+        var isHere = (resource.Text("region") ?? region) == region;
+        if (!isHere || !Finders.ByType.TryGetValue(resource.Type, out var finder)) return Found.Unknown;
+
+        return await AwsFailures.Classify(resource.Name, () => finder(this, resource), cancellation);
+    }
+
+    /// <param name="pattern">Has the names of inputs in braces.</param>
+    public Found Named(string pattern, GraphResource resource)
+    {
+        var parts = pattern.Split('{', '}').Select((part, place) => int.IsOddInteger(place) ? ValueOf(part) : part).ToList();
+        return parts.Contains(null) ? Found.Unknown : new([string.Concat(parts)]) { IsAName = true };
+
+        string? ValueOf(string name) => name switch
+        {
+            "ACCOUNT" => account,
+            "REGION" => region,
+            "path" => resource.Text(name) ?? "/",
+            "url" => resource.Text(name)?.Split("://")[^1],
+            _ => resource.Text(name),
+        };
+    }
+
+    public async Task<Found> TaggedAsync(string call, string id, GraphResource resource)
+    {
+        var (name, cluster) = (resource.Text("tags", "Name"), resource.Text("tags", TaggedInstances.ClusterTag));
+        if (name is null || cluster is null) return Found.Unknown;
+
+        // A volume that its slot has given up keeps its name.
+        List<(string, string)> filters = [("tag:Name", name), ($"tag:{TaggedInstances.ClusterTag}", cluster)];
+        if (resource.Tag(TaggedInstances.SlotTag) is { } slot) filters.Add(($"tag:{TaggedInstances.SlotTag}", slot));
+
+        var items = await Ec2Async(call, [.. filters]);
+        string[] place = ["vpcId", "subnetId", "availabilityZone"];
+        items.RemoveAll(item => HasEnded(item) || place.Any(field => Differs(item, field)));
+
+        // No update makes a volume from an EBS snapshot. SlotVolumes decides about it.
+        items.RemoveAll(item => Text(item, "snapshotId") is [_, ..]);
+
+        // The provider removes a new security group's rule for all traffic in a second call, which no later update makes.
+        var outgoing = items.SelectMany(item => Find(item, "ipPermissionsEgress")?.Elements() ?? []);
+        var isOpen = outgoing.Any(rule => Text(rule, "ipProtocol") == AnyProtocol);
+        return IdsOf(items, id) with { Doubt = isOpen ? "it is half made, and still lets all traffic out" : null };
+
+        bool Differs(XElement item, string field) => Text(item, field) is { } found && (resource.Text(field) ?? found) != found;
+    }
+
+    public async Task<Found> AssociationAsync(GraphResource association)
+    {
+        var (subnet, table) = (association.Text("subnetId"), association.Text("routeTableId"));
+        if (subnet is null || table is null) return Found.Unknown;
+
+        var tables = await Ec2Async("DescribeRouteTables", ("route-table-id", table));
+        var all = tables.SelectMany(each => Find(each, "associationSet")?.Elements() ?? []);
+
+        // The provider imports it by this pair, not by its id, and fails if it is not there.
+        return new(all.Any(each => Text(each, "subnetId") == subnet) ? [$"{subnet}/{table}"] : []) { IsAName = true };
+    }
+
+    public async Task<Found> RuleAsync(GraphResource rule, bool isEgress)
+    {
+        var all = await Ec2Async("DescribeSecurityGroupRules", ("group-id", rule.Text("securityGroupId") ?? ""));
+        string[] texts = ["ipProtocol", "cidrIpv4", "cidrIpv6", "prefixListId"];
+        string[] ports = ["fromPort", "toPort"];
+        var same =
+            from each in all
+            where Text(each, "isEgress") == (isEgress ? "true" : "false")
+            where texts.All(field => Text(each, field) == rule.Text(field))
+            where ports.All(field => (Text(each, field) ?? "-1") == (rule.Input(field)?.GetRawText() ?? "-1"))
+            where Text(Find(each, "referencedGroupInfo"), "groupId") == rule.Text("referencedSecurityGroupId")
+            select each;
+        return IdsOf(same, "securityGroupRuleId");
+    }
+
+    /// <param name="kind">As the service's calls and errors name it.</param>
+    public async Task<Found> BalancingAsync(string kind, GraphResource resource) => resource.Text("name") is { } name
+        ? IdsOf(await BalancingAsync(kind, "Names.member.1", name), $"{kind}Arn")
+        : Found.Unknown;
+
+    public async Task<Found> ListenerAsync(GraphResource listener)
+    {
+        var all = await BalancingAsync("Listener", "LoadBalancerArn", listener.Text("loadBalancerArn") ?? "");
+        return IdsOf(all.Where(each => Text(each, "Port") == $"{listener.Number("port")}"), "ListenerArn");
+    }
+
+    /// <summary>A VPC has at most one private zone of a name. Its tags come late, so its comment tells whose it is.</summary>
+    public async Task<Found> ZoneAsync(GraphResource zone)
+    {
+        if (zone.Input("vpcs") is not { ValueKind: JsonValueKind.Array } vpcs || vpcs.GetArrayLength() == 0) return Found.Unknown;
+
+        using var http = clientOf("route53");
+        var path = $"2013-04-01/hostedzonesbyvpc?vpcid={Uri.EscapeDataString($"{vpcs[0].GetProperty("vpcId")}")}&vpcregion={region}";
+        var all = new List<XElement>();
+        for (var page = ""; page is not null;)
+        {
+            using var response = await http.GetAsync(path + page, cancellation);
+            var zones = await ReadAsync(response, "Route 53", "HostedZoneSummaries", cancellation);
+            all.AddRange(zones.Elements());
+            page = Text(zones.Parent, "NextToken") is { } token ? $"&nexttoken={Uri.EscapeDataString(token)}" : null;
+        }
+
+        if (Text(all.Find(each => Text(each, "Name")?.TrimEnd('.') == zone.Text("name")), "HostedZoneId") is not { } id) return new([]);
+
+        using var described = await http.GetAsync($"2013-04-01/hostedzone/{id}", cancellation);
+        var comment = Text(Find(await ReadAsync(described, "Route 53", "HostedZone", cancellation), "Config"), "Comment");
+        return new(comment == zone.Text("comment") ? [id] : []);
+    }
+
+    /// <summary>The description of a cluster's key has the cluster's name. That of a team's own key proves nothing.</summary>
+    public async Task<Found> KeyAsync(GraphResource key)
+    {
+        var description = key.Text("description") ?? "";
+        if (key.Text("tags", TaggedInstances.ClusterTag) != description.Split(' ')[^1]) return Found.Unknown;
+
+        var ids = new List<string>();
+        string? marker = null;
+        do
+        {
+            var page = await kms().ListKeysAsync(new() { Marker = marker }, cancellation);
+            foreach (var id in (page.Keys ?? []).Select(each => each.KeyId))
+            {
+                if (await DescriptionAsync(id) == description) ids.Add(id);
+            }
+
+            marker = page.NextMarker;
+        }
+        while (marker is not null);
+
+        return new(ids);
+    }
+
+    /// <returns>Null for a key that is being deleted, and for one whose policy shuts the caller out. Ours does not.</returns>
+    private async Task<string?> DescriptionAsync(string id)
+    {
+        try
+        {
+            var key = (await kms().DescribeKeyAsync(id, cancellation)).KeyMetadata;
+            return key.KeyState == KeyState.PendingDeletion ? null : key.Description;
+        }
+        catch (AmazonServiceException refused) when (refused.ErrorCode == "AccessDeniedException")
+        {
+            return null;
+        }
+    }
+
+    private async Task<List<XElement>> Ec2Async(string call, params (string Name, string Value)[] filters)
+    {
+        var fields = new Dictionary<string, string> { ["Action"] = call, ["Version"] = "2016-11-15" };
+        foreach (var (place, (name, value)) in filters.Index())
+            (fields[$"Filter.{place + 1}.Name"], fields[$"Filter.{place + 1}.Value.1"]) = (name, value);
+
+        using var http = clientOf("ec2");
+        var items = new List<XElement>();
+        while (true)
+        {
+            using var form = new FormUrlEncodedContent(fields);
+            var answer = await PostAsync(http, form, "EC2", $"{call}Response", cancellation);
+            items.AddRange(answer.Elements().Elements());
+            if (Text(answer, "nextToken") is not { } token) return items;
+
+            fields["NextToken"] = token;
+        }
+    }
+
+    private async Task<IEnumerable<XElement>> BalancingAsync(string kind, string field, string value)
+    {
+        using var http = clientOf("elasticloadbalancing");
+        using var form = new FormUrlEncodedContent([new("Action", $"Describe{kind}s"), new("Version", "2015-12-01"), new(field, value)]);
+        try
+        {
+            return (await PostAsync(http, form, "Elastic Load Balancing", $"{kind}s", cancellation)).Elements();
+        }
+        catch (AmazonServiceException none) when (none.ErrorCode is "LoadBalancerNotFound" or "TargetGroupNotFound")
+        {
+            return [];
+        }
+    }
+
+    // EC2 lists a deleted thing for a while, with its tags.
+    private static bool HasEnded(XElement item) =>
+        Ended.Contains(Text(item, "state") ?? Text(item, "status") ?? Text(item, "serviceState"), StringComparer.OrdinalIgnoreCase);
+
+    private static Found IdsOf(IEnumerable<XElement> items, string id) => new([.. items.Select(item => Text(item, id)).OfType<string>()]);
+}

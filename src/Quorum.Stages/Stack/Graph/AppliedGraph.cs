@@ -1,0 +1,97 @@
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Quorum.Provisioning;
+using Quorum.Settings;
+
+namespace Quorum.Stack.Graph;
+
+/// <summary>
+/// The graph that was last applied to the embedded AWS. It is stored beside the embedded AWS's state, so that both are deleted together.
+/// </summary>
+/// <param name="Identity">Identity of the input (<see cref="Infra.GraphIdentity"/>); null when unknown.</param>
+internal sealed record AppliedGraph(string Json, string? Identity)
+{
+    private const string FileName = "applied-graph.json", IdentityFileName = "applied-graph.identity";
+
+    /// <summary>A run reads the file many times. While its bytes are the same, they are decoded and parsed only once.</summary>
+    private static Content? _last;
+
+    public ResourceGraph Graph => _last is { } last && last.Json == Json ? last.Graph : ResourceGraph.Parse(Json);
+
+    /// <summary>Null when nothing was applied yet.</summary>
+    public static async Task<AppliedGraph?> ReadAsync(QuorumSettings settings, CancellationToken cancellation)
+    {
+        var file = Path.Combine(settings.LocalFolder, FileName);
+        if (!File.Exists(file)) return null;
+        var content = ContentOf(file);
+        var known = Path.Combine(settings.LocalFolder, IdentityFileName);
+        // The identity does not match when the graph was changed by hand, or when a run was killed between writing the two files.
+        return new(
+            content.Json,
+            File.Exists(known)
+            && (await File.ReadAllTextAsync(known, cancellation)).Split('\n') is [var identity, var digest, ..]
+            && digest == content.Digest
+                ? identity
+                : null);
+    }
+
+    /// <summary>Null on AWS, before the first apply, and for an unreadable file, which LocalDown must still be able to delete.</summary>
+    public static string? ClusterName(QuorumSettings settings)
+    {
+        var file = Path.Combine(settings.LocalFolder, FileName);
+        if (settings.Cloud != CloudKind.Local || !File.Exists(file)) return null;
+        try
+        {
+            return ContentOf(file).Cluster;
+        }
+        catch (Exception unread) when (unread is JsonException or InvalidOperationException or IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
+    }
+
+    public static async Task SaveAsync(QuorumSettings settings, AppliedGraph graph, CancellationToken cancellation)
+    {
+        Directory.CreateDirectory(settings.LocalFolder);
+        await WriteAsync(FileName, graph.Json);
+        await WriteAsync(IdentityFileName, $"{graph.Identity}\n{DigestOf(graph.Json)}\n");
+
+        // Written under another name and then renamed, so that a killed run never leaves half a file.
+        async Task WriteAsync(string name, string text)
+        {
+            var file = Path.Combine(settings.LocalFolder, name);
+            await File.WriteAllTextAsync(file + ".new", text, cancellation);
+            File.Move(file + ".new", file, overwrite: true);
+        }
+    }
+
+    private static string DigestOf(string json) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(json)));
+
+    private static Content ContentOf(string file)
+    {
+        var bytes = File.ReadAllBytes(file);
+        if (_last is { } last && last.Is(bytes)) return last;
+
+        return _last = new(bytes);
+    }
+
+    private sealed class Content(byte[] bytes)
+    {
+        private const char ByteOrderMark = '\uFEFF';
+
+        public string Json => field ??= Encoding.UTF8.GetString(bytes).TrimStart(ByteOrderMark);
+
+        public string Digest => field ??= DigestOf(Json);
+
+        public ResourceGraph Graph => field ??= ResourceGraph.Parse(Json);
+
+        public string? Cluster => field ??= NameIn(JsonNode.Parse(bytes));
+
+        // A stack whose first update has failed has no outputs.
+        private static string? NameIn(JsonNode? graph) => (string?)(graph?["outputs"]?["clusterName"] ?? graph?["config"]?["clusterName"]);
+
+        public bool Is(byte[] other) => bytes.AsSpan().SequenceEqual(other);
+    }
+}

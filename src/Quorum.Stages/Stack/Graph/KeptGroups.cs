@@ -1,0 +1,64 @@
+using Quorum.Clients.Aws;
+using Quorum.Provisioning;
+using Quorum.Settings;
+
+namespace Quorum.Stack.Graph;
+
+/// <summary>
+/// Adds to the settings what an update must not change in the slots' Auto Scaling groups: the purchase option of a group that has
+/// an instance, and the target groups that the team has attached.
+/// </summary>
+internal static class KeptGroups
+{
+    /// <summary>Asks Auto Scaling, because a roll or a person may have changed a group since the state was written.</summary>
+    /// <param name="signed">Makes a client that signs for a service.</param>
+    public static async Task<QuorumSettings> AddFromAccountAsync(
+        QuorumSettings settings, ResourceGraph stack, Func<string, HttpClient> signed, CancellationToken cancellation)
+    {
+        if (!stack.OfType(AwsTypes.Group).Any()) return settings;
+
+        using var http = signed(ScalingActivities.Service);
+        var groups = await AwsFailures.Explain(
+            "The slots' Auto Scaling groups could not be read", "autoscaling:DescribeAutoScalingGroups",
+            () => new SlotGroups(http).ReadAsync(settings.ClusterName, cancellation));
+        return Add(settings, stack, groups);
+    }
+
+    /// <summary>Uses the state alone, for a preview that does not ask the account.</summary>
+    public static QuorumSettings AddFromState(QuorumSettings settings, ResourceGraph stack)
+    {
+        var groups =
+            from resource in stack.OfType(AwsTypes.Group)
+            let slot = resource.Tag(TaggedInstances.SlotTag)
+            where slot is not null
+            let share = resource.Number("mixedInstancesPolicy", "instancesDistribution", "onDemandPercentageAboveBaseCapacity")
+            let isMixed = resource.Input("mixedInstancesPolicy", "instancesDistribution") is not null
+            select new SlotGroup(slot, resource.Name, isMixed && share is null or 0, true, [.. resource.Texts("targetGroupArns")]);
+        return Add(settings, stack, groups);
+    }
+
+    /// <summary>Says whether this is the target group of the stack's load balancer.</summary>
+    public static bool IsOurs(string arn, ResourceGraph stack) => HasName(arn, stack.Named("balancer-targets")?.Text("name"));
+
+    private static bool HasName(string arn, string? name) => arn.Contains($":targetgroup/{name}/", StringComparison.Ordinal);
+
+    private static QuorumSettings Add(QuorumSettings settings, ResourceGraph stack, IEnumerable<SlotGroup> found)
+    {
+        var groups = found.OrderBy(group => group.Slot, StringComparer.Ordinal).ToList();
+        var onSpot = groups.Where(group => group is { LaunchesSpot: true, HasInstance: true }).Select(group => group.Slot).ToArray();
+        var teamTargets = groups
+            .SelectMany(group => group.TargetGroups.Where(IsOfTheTeam), (group, arn) => (group.Slot, Arn: arn))
+            .GroupBy(attached => attached.Slot, attached => attached.Arn)
+            .ToDictionary(slot => slot.Key, slot => slot.Order(StringComparer.Ordinal).ToArray());
+
+        var kept = settings.Infra.Kept with
+        {
+            OnSpot = onSpot.Length > 0 ? onSpot : null,
+            TeamTargets = teamTargets.Count > 0 ? teamTargets : null,
+        };
+        return settings with { Infra = settings.Infra with { KeptSlots = kept.ToText() } };
+
+        // Releases up to 1.3.0 left our target group attached when they deleted it, so the stack may no longer have it.
+        bool IsOfTheTeam(string arn) => !IsOurs(arn, stack) && !HasName(arn, $"{settings.ClusterName}-es");
+    }
+}

@@ -1,0 +1,38 @@
+using System.Text.Json.Serialization;
+using Quorum.Infra;
+
+namespace Quorum.Stack.Graph;
+
+/// <summary>Where and as whom Kibana's task runs, and how people reach it.</summary>
+internal sealed record KibanaOutputs(string ExecutionRoleArn, string SecurityGroupId, IReadOnlyList<string> SubnetIds)
+{
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Host { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? BalancerDnsName { get; init; }
+
+    /// <summary>The ARN of the group behind our own balancer.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? TargetGroup { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? TeamsTargetGroup { get; init; }
+
+    /// <summary>Null for the smallest task.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? MemoryGiB { get; init; }
+
+    internal string? Url => Host is null ? null : $"https://{Host}";
+
+    internal string[] TargetGroups => [.. new[] { TargetGroup, TeamsTargetGroup }.OfType<string>().Distinct()];
+
+    public bool HasAddressOf(InfraConfig wanted) =>
+        (Host ?? "") == wanted.KibanaHost
+        && (TeamsTargetGroup ?? "") == wanted.KibanaTargetGroup
+        && (TargetGroup is null) == (wanted.KibanaCertificate == "");
+
+    public bool LosesAddressBy(InfraConfig wanted) =>
+        (TargetGroup is not null && wanted.KibanaCertificate == "")
+        || (TeamsTargetGroup is not null && wanted.KibanaTargetGroup != TeamsTargetGroup);
+}

@@ -1,0 +1,29 @@
+using Quorum.Foundation;
+using Quorum.Settings;
+using Quorum.Stack.Graph;
+
+namespace Quorum.Provisioning;
+
+/// <summary>An embedded AWS holds one cluster: a second one would get the same instances and volumes.</summary>
+public static class LocalClusterName
+{
+    /// <summary>Returns the settings with the name of the existing cluster, if there is one.</summary>
+    public static QuorumSettings Adopt(QuorumSettings settings) =>
+        AppliedGraph.ClusterName(settings) is { } present ? settings with { ClusterName = present } : settings;
+
+    /// <exception cref="StageException">The profile's embedded AWS has a cluster of another name.</exception>
+    public static void Require(QuorumSettings settings)
+    {
+        var wanted = settings.ClusterName;
+        var present = AppliedGraph.ClusterName(settings);
+        if (present is null || present == wanted) return;
+
+        var profile = $"local-{wanted}";
+        throw new StageException(
+            $"The profile {settings.Profile} has the cluster {present}, not {wanted}. "
+                + "Each local cluster needs its own profile.",
+            $$"""to run both: echo '{ "ClusterName": "{{wanted}}" }' > {{ParameterFile.NameOf(profile)}}"""
+                + $"\nthen: {Advice.Deploy.With("--profile", profile)}"
+                + $"\nor, if you mean {present}: {Advice.Again.With("--cluster-name", present)}");
+    }
+}

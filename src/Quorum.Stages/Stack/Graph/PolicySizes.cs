@@ -1,0 +1,68 @@
+using System.Text.RegularExpressions;
+using Quorum.Provisioning;
+
+namespace Quorum.Stack.Graph;
+
+/// <summary>Finds policies that AWS would refuse for their size. It would do so in the middle of an update.</summary>
+internal static partial class PolicySizes
+{
+    private const string InlinePolicy = "aws:iam/rolePolicy:RolePolicy";
+
+    /// <summary>A key's id is a UUID. No other id that a policy may name is longer.</summary>
+    private const int LongestId = 36;
+
+    private static readonly Kind[] Kinds =
+    [
+        new("aws:iam/policy:Policy", "policy", 6144, "a managed policy"),
+        new(InlinePolicy, "policy", 10_240, "the inline policies of one role"),
+        new(
+            "aws:iam/role:Role", "assumeRolePolicy", 2048, "a trust policy, unless the account's quota was raised"),
+        new("aws:kms/key:Key", "policy", 32_768, "a key's policy"),
+        new("aws:s3/bucketPolicy:BucketPolicy", "policy", 20_480, "a bucket's policy"),
+        new("aws:sns/topic:Topic", "policy", 30_720, "a topic's policy"),
+    ];
+
+    /// <summary>The ids of a graph are shorter than those that AWS gives.</summary>
+    private static readonly Dictionary<string, int> IdLengths = new()
+    {
+        ["aws:ec2/vpc:Vpc"] = "vpc-0123456789abcdef0".Length,
+        ["aws:ec2/subnet:Subnet"] = "subnet-0123456789abcdef0".Length,
+        ["aws:route53/zone:Zone"] = "Z0123456789ABCDEFGHIJ".Length,
+    };
+
+    public static IEnumerable<(GraphResource Resource, string Problem)> TooLarge(ResourceGraph graph)
+    {
+        var realLengths = new Dictionary<string, int>();
+        foreach (var resource in graph.Resources.Where(each => each is { Custom: true, Id: not null }))
+            realLengths[resource.Id!] = IdLengths.GetValueOrDefault(resource.Type, LongestId);
+
+        foreach (var kind in Kinds)
+            foreach (var together in graph.OfType(kind.Type).GroupBy(SharesItsLimitWith))
+            {
+                var length = together.Sum(resource => Length(resource.Text(kind.Input) ?? "", realLengths));
+                if (length <= kind.Limit) continue;
+
+                var problem = $"has {length} characters on AWS, which takes {kind.Limit} for {kind.Name}";
+                yield return (together.First(), problem);
+            }
+    }
+
+    private static string? SharesItsLimitWith(GraphResource resource) =>
+        resource.Type == InlinePolicy ? resource.Text("role") : resource.Urn;
+
+    // IAM does not count white space.
+    private static int Length(string policy, Dictionary<string, int> realLengths)
+    {
+        var written = policy.Count(character => !char.IsWhiteSpace(character));
+        var longerOnAws = Word.Matches(policy)
+            .Sum(word => realLengths.GetValueOrDefault(word.Value, word.Length) - word.Length);
+        return written + longerOnAws;
+    }
+
+    [GeneratedRegex(@"[\w-]+")]
+    private static partial Regex Word { get; }
+
+    /// <param name="Input">The input that holds the document.</param>
+    /// <param name="Limit">The most characters that AWS accepts.</param>
+    private sealed record Kind(string Type, string Input, int Limit, string Name);
+}

@@ -1,0 +1,138 @@
+using Amazon.EC2;
+using Amazon.EC2.Model;
+using Quorum.Clients.Aws;
+using Quorum.Foundation;
+using Quorum.Infra;
+using Quorum.Infra.Config;
+using Quorum.Rollout;
+using Quorum.Stack.Graph;
+
+namespace Quorum.Provisioning;
+
+/// <summary>What the stack no longer has to keep.</summary>
+public sealed record Released
+{
+    /// <summary>Leaving slots that are empty. All but their volumes is removed.</summary>
+    public IReadOnlyCollection<string> Slots { get; init; } = [];
+
+    /// <summary>
+    /// Names that a person gave, e.g. <c>es-a2-data</c>. They count only for volumes whose slot is removed.
+    /// </summary>
+    public IReadOnlyCollection<string> Allow { get; init; } = [];
+
+    /// <summary>
+    /// True when the declared slots run with their declared roles, so former seed hosts and balancer targets are not
+    /// needed.
+    /// </summary>
+    public bool Settled { get; init; }
+}
+
+/// <summary>
+/// Adds to a declaration what the stack has and must keep, so that applying it takes nothing from a running cluster.
+/// </summary>
+public static class SlotKeeping
+{
+    /// <param name="present">Null when nothing is provisioned.</param>
+    /// <exception cref="StageException">The volumes cannot be read, or there would be too many slots.</exception>
+    public static async Task<InfraConfig> KeepAsync(
+        InfraConfig declared, InfraOutputs? present, IAmazonEC2 ec2, Released released, CancellationToken cancellation)
+    {
+        if (present is null) return declared with { KeptSlots = "" };
+
+        var undeclared = Undeclared(declared, present, [.. present.Slots, .. present.KeptVolumes]);
+        if (!undeclared.Any()) return Keep(declared, present, released);
+
+        // The outputs of an older stack have no sizes, and a volume may have been changed or deleted by hand.
+        var volumes = await VolumesBySlotAsync(ec2, present.ClusterName, cancellation);
+        var measured = present with
+        {
+            Slots = [.. present.Slots.Select(Measured)],
+            KeptVolumes = [.. present.KeptVolumes.Where(slot => volumes.Contains(slot.Name)).Select(Measured)],
+        };
+        return Keep(declared, measured, released);
+
+        SlotOutputs Measured(SlotOutputs slot)
+        {
+            var volume = volumes[slot.Name].MaxBy(each => each.VolumeId == slot.VolumeId);
+            return slot with
+            {
+                VolumeSize = Known(volume?.Size) ?? slot.VolumeSize,
+                VolumeIops = Known(volume?.Iops) ?? slot.VolumeIops,
+                VolumeThroughput = Known(volume?.Throughput) ?? slot.VolumeThroughput,
+            };
+        }
+    }
+
+    /// <summary>Adds what must be kept, judging by the stack's outputs alone. It does not ask EC2.</summary>
+    public static InfraConfig Keep(InfraConfig declared, InfraOutputs present, Released released)
+    {
+        var undeclared = Undeclared(declared, present, present.Slots).ToList();
+        var emptied = undeclared.FindAll(slot => released.Slots.Contains(slot.Name));
+        var leaving = undeclared.FindAll(slot => !released.Slots.Contains(slot.Name));
+        RequireRoom(declared.Slots.Count, leaving.Count);
+
+        var volumes = emptied.Concat(Undeclared(declared, present, present.KeptVolumes))
+            .Where(slot => !released.Allow.Contains($"{slot.Name}-data"))
+            .Select(OnlyTheVolume);
+        var staying = declared.Slots
+            .Join(present.Slots, slot => slot.Name, slot => slot.Name, (next, now) => (next, now))
+            .ToList();
+        var kept = new KeptSlots(
+            Leaving: [.. leaving],
+            Volumes: [.. SlotSpec.InOrder(volumes)],
+            Seeds: Staying((next, now) => now.Seed && !next.Seed && !released.Settled),
+            Targets: Staying((next, now) => now.Balanced && !next.Balanced && !released.Settled),
+            NewProcessor: Staying(ChangesProcessor));
+
+        var zones = new ZoneExchange(declared, present.Network);
+        var isFormerInUse = kept.Leaving.Concat(kept.Volumes).Any(slot => !declared.Zones.Contains(slot.Zone));
+        kept = kept with { Places = zones.Places(), FormerZone = isFormerInUse ? zones.Former : null };
+        return declared with { KeptSlots = kept.ToText() };
+
+        string[] Staying(Func<SlotSpec, SlotOutputs, bool> applies) =>
+            [.. staying.Where(slot => applies(slot.next, slot.now)).Select(slot => slot.now.Name)];
+
+        static SlotSpec OnlyTheVolume(SlotSpec slot) => slot with { Seed = false, Balanced = false };
+    }
+
+    private static bool ChangesProcessor(SlotSpec next, SlotOutputs now) =>
+        InstanceTypes.Find(now.InstanceType)?.Arm != InstanceTypes.Find(next.InstanceType)?.Arm;
+
+    private static void RequireRoom(int declared, int leaving)
+    {
+        if (declared + leaving <= SlotSet.MaxSlots) return;
+
+        throw new StageException(
+            $"Nothing was changed: {declared} declared and {leaving} leaving slots would run together, "
+                + $"and a cluster can have {SlotSet.MaxSlots}.",
+            "make the change in several steps, with fewer new slots in each");
+    }
+
+    private static async Task<ILookup<string?, Volume>> VolumesBySlotAsync(
+        IAmazonEC2 ec2, string clusterName, CancellationToken cancellation)
+    {
+        var found = await AwsFailures.Explain(
+            "The slots' volumes could not be read", "ec2:DescribeVolumes",
+            () => ec2.SlotVolumesAsync(clusterName, cancellation));
+        return found.ToLookup(volume => volume.Tags.Value(TaggedInstances.SlotTag));
+    }
+
+    // A slot of any other zone has no subnet to stay in, as in a given network. The drift guard stops that plan.
+    private static IEnumerable<SlotSpec> Undeclared(InfraConfig declared, InfraOutputs present, IEnumerable<SlotOutputs> slots) =>
+        from slot in slots.ExceptBy(declared.Slots.Select(slot => slot.Name), slot => slot.Name)
+        join zone in new ZoneExchange(declared, present.Network).Zones.Index() on slot.Zone equals zone.Item
+        let size = Known(slot.VolumeSize) ?? declared.VolumeSize
+        let iops = Known(slot.VolumeIops) ?? declared.IopsFor(size)
+        select new SlotSpec(slot.Name, slot.Zone, zone.Index, slot.MasterEligible, slot.Roles, slot.InstanceType, size)
+        {
+            Group = slot.Group,
+            VolumeIops = iops,
+            VolumeThroughput = Known(slot.VolumeThroughput) ?? declared.ThroughputFor(iops),
+            HeapMiB = slot.HeapMiB,
+            Attributes = slot.Attributes,
+            Seed = slot.Seed,
+            Balanced = slot.Balanced,
+        };
+
+    private static int? Known(int? value) => value > 0 ? value : null;
+}

@@ -1,0 +1,86 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Quorum.Clients.Aws;
+using Quorum.Provisioning;
+
+namespace Quorum.Stack.Graph;
+
+/// <summary>
+/// Corrects a stack's outputs by its resources. A failed update leaves the old outputs or the new ones, and a destroy
+/// leaves them all.
+/// </summary>
+internal static class StackSlots
+{
+    private static readonly string[] Lists = ["slots", "keptVolumes"];
+
+    /// <returns>Null when the stack has no cluster that could run.</returns>
+    public static InfraOutputs? ClusterOf(ResourceGraph stack) =>
+        stack.OfType(AwsTypes.EcsCluster).Any() && Of(stack) is { Slots.Count: > 0 } cluster ? cluster : null;
+
+    /// <summary>A slot counts if the outputs and an Auto Scaling group say so. Any other volume of a slot counts as kept.</summary>
+    /// <returns>Null when the stack has neither a slot nor a volume of one.</returns>
+    public static InfraOutputs? Of(ResourceGraph stack)
+    {
+        var volumes = stack.OfType(AwsTypes.Volume).Where(volume => volume.Name == DriftGuard.VolumeOf(SlotOf(volume))).ToList();
+        var groups = stack.OfType(AwsTypes.Group).Select(SlotOf).ToHashSet();
+        var told = Told(stack) ?? Untold(volumes.FirstOrDefault()?.Tag(TaggedInstances.ClusterTag) ?? "");
+
+        var slots = told.Slots.Where(slot => groups.Contains(slot.Name)).ToList();
+        var kept = told.KeptVolumes.Concat(told.Slots).Concat(volumes.Select(Described))
+            .IntersectBy(volumes.Select(SlotOf), slot => slot.Name)
+            .ExceptBy(slots.Select(slot => slot.Name), slot => slot.Name)
+            .ToList();
+        return slots.Count + kept.Count == 0 ? null : told with { Slots = slots, KeptVolumes = kept, Network = StackZone.In(stack) };
+    }
+
+    /// <summary>Returns the outputs as they stand, or null when no update has got far enough to leave whole ones.</summary>
+    public static InfraOutputs? Told(ResourceGraph stack)
+    {
+        // An output whose resource has failed is missing or unknown.
+        var outputs = JsonObject.Create(stack.Outputs)!;
+        if (outputs["slots"] is not JsonArray) return null;
+        foreach (var list in Lists) (outputs[list] as JsonArray)?.RemoveAll(slot => slot is not JsonObject || slot["volumeId"] is null);
+
+        try
+        {
+            return outputs.Deserialize<InfraOutputs>(JsonSerializerOptions.Web);
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+
+    private static string SlotOf(GraphResource resource) => resource.Tag(TaggedInstances.SlotTag) ?? "";
+
+    private static SlotOutputs Described(GraphResource volume) => new()
+    {
+        Name = SlotOf(volume),
+        Zone = volume.Text("availabilityZone") ?? "",
+        VolumeId = volume.Id ?? "",
+        VolumeSize = volume.Number("size") ?? 0,
+        VolumeIops = volume.Number("iops") ?? 0,
+        VolumeThroughput = volume.Number("throughput") ?? 0,
+        Leaving = true,
+        MasterEligible = false,
+        Roles = [],
+        InstanceType = "",
+        AutoScalingGroup = "",
+        HostName = "",
+    };
+
+    private static InfraOutputs Untold(string cluster) => new()
+    {
+        ClusterName = cluster,
+        Slots = [],
+        Region = "",
+        AccountId = "",
+        LogGroup = "",
+        ExecutionRoleArn = "",
+        TaskRoleArn = "",
+        ParameterPath = "",
+        DiscoveryZone = "",
+        SnapshotBucket = "",
+        VpcId = "",
+    };
+}

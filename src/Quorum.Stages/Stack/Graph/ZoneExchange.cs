@@ -1,0 +1,72 @@
+using Quorum.Foundation;
+using Quorum.Infra;
+using Quorum.Infra.Components;
+using Quorum.Infra.Config;
+using Quorum.Provisioning;
+
+namespace Quorum.Stack.Graph;
+
+/// <summary>A zone in which the stack has a subnet of its own.</summary>
+/// <param name="Block">The addresses of one of its subnets.</param>
+internal sealed record StackZone(string Letter, string Block, bool HasNat)
+{
+    public static IReadOnlyList<StackZone> In(ResourceGraph stack) =>
+    [
+        .. from subnet in stack.Resources
+           where subnet.Name.Split('-') is ["private" or "public", [_]]
+           group subnet by subnet.Name[^1..] into zone
+           select new StackZone(zone.Key, zone.First().Text("cidrBlock") ?? "", stack.Named($"nat-{zone.Key}") is not null),
+    ];
+}
+
+/// <summary>
+/// Lets another zone take the place of one. The new zone gets addresses of its own, and nothing of the former zone is deleted, because
+/// AWS may be unable to do that.
+/// </summary>
+internal sealed class ZoneExchange(InfraConfig declared, IReadOnlyList<StackZone> present)
+{
+    private readonly List<(StackZone Zone, int Place)> _placed =
+    [
+        .. from zone in declared.VpcId.Length == 0 ? present : []
+           from place in Enumerable.Range(0, AddressPlan.Places)
+           let plan = new AddressPlan(declared.VpcCidr)
+           where zone.Block == plan.Private(place) || zone.Block == plan.Public(place)
+           select (zone, place),
+    ];
+
+    /// <summary>The zone that the stack has and the settings lack. It is null when there is none, or there are several.</summary>
+    public FormerZone? Former => Undeclared is [var zone] ? new(zone.Letter, zone.HasNat) : null;
+
+    /// <summary>The names of the zones in which slots may stay: the declared ones, and then the former one.</summary>
+    public IReadOnlyList<string> Zones => Former is null ? declared.Zones : [.. declared.Zones, declared.Region + Former.Letter];
+
+    private List<StackZone> Undeclared => [.. _placed.Select(each => each.Zone).ExceptBy(declared.ZoneLetters, zone => zone.Letter)];
+
+    /// <summary>A zone keeps its addresses. A new one gets those of its position if they are free, and otherwise others.</summary>
+    /// <returns>Null when each zone has those of its position.</returns>
+    public SortedDictionary<string, int>? Places()
+    {
+        if (Undeclared.Count > 1) return null;
+
+        var places = new SortedDictionary<string, int>(_placed.ToDictionary(each => each.Zone.Letter, each => each.Place));
+        foreach (var (position, letter) in declared.ZoneLetters.Index())
+        {
+            var free = Enumerable.Range(0, AddressPlan.Places).Prepend(position).Except(places.Values);
+            if (!places.ContainsKey(letter)) places[letter] = free.First();
+        }
+
+        var isUsual = Former is null && declared.ZoneLetters.Index().All(zone => places[zone.Item] == zone.Index);
+        return isUsual ? null : places;
+    }
+
+    /// <exception cref="StageException">Two zones would get the same addresses.</exception>
+    public void RequireRoom()
+    {
+        if (Undeclared.Count <= 1) return;
+
+        var letters = Words.List(Undeclared.Select(zone => zone.Letter));
+        throw new StageException(
+            $"The plan was stopped before anything changed. The VPC has addresses for one former zone, and {letters} would both be one.",
+            $"exchange one zone at a time, and delete the former one before the next: {Advice.Docs("zone-lost")}");
+    }
+}

@@ -1,0 +1,62 @@
+using System.Text.RegularExpressions;
+using Quorum.Clients.Aws;
+using Quorum.Foundation;
+using Quorum.Infra.Config;
+using Quorum.Pipeline;
+using Quorum.Provisioning;
+using Quorum.Stack.Engines;
+
+namespace Quorum.Stack;
+
+/// <summary>
+/// EBS takes only a few changes of a volume in a day, and one at a time. A volume whose change it refuses stays as it is for this
+/// run, so that everything else can be changed.
+/// </summary>
+internal sealed partial class HeldVolumes(StageContext context)
+{
+    private readonly SortedDictionary<string, string> _reasons = new(StringComparer.Ordinal);
+
+    [GeneratedRegex(@"(?<slot>es-[a-z0-9-]+)-data: .*?(?<code>VolumeModification\w+Exceeded|IncorrectModificationState)")]
+    private static partial Regex Refusal { get; }
+
+    /// <returns>False when the update has failed for no volume that is not held yet.</returns>
+    public bool TryAdd(StackException failure)
+    {
+        var before = _reasons.Count;
+        foreach (Match refusal in Refusal.Matches(failure.Message)) _reasons[refusal.Groups["slot"].Value] = refusal.Groups["code"].Value;
+
+        return _reasons.Count > before;
+    }
+
+    public StackKeeping After(StackKeeping keep) => async (present, cancellation) =>
+    {
+        var settings = await keep(present, cancellation);
+        if (_reasons.Count == 0) return settings;
+
+        var kept = settings.Infra.Kept with { Held = await ReadAsync(cancellation) };
+        return settings with { Infra = settings.Infra with { KeptSlots = kept.ToText() } };
+    };
+
+    public StageOutcome Warn(StageOutcome outcome)
+    {
+        if (_reasons.Count == 0) return outcome;
+
+        var volumes = Words.List(_reasons.Keys.Select(DriftGuard.VolumeOf));
+        var warning = $"EBS refuses to change {volumes} now ({Words.List(_reasons.Values.Distinct())}). All else was applied";
+        return outcome.With(StageOutcome.Warning, warning)
+            .Advising($"EBS takes four changes of a volume in 24 hours, one at a time; later, {Advice.ProvisionInfra} tries again");
+    }
+
+    private async Task<Dictionary<string, HeldVolume>> ReadAsync(CancellationToken cancellation)
+    {
+        var volumes = await AwsFailures.Explain(
+            "The slots' volumes could not be read", "ec2:DescribeVolumes",
+            () => context.Aws.Ec2.SlotVolumesAsync(context.Settings.ClusterName, cancellation));
+        var held =
+            from volume in volumes
+            let slot = volume.Tags.Value(TaggedInstances.SlotTag)!
+            where _reasons.ContainsKey(slot)
+            select (slot, new HeldVolume((int?)volume.Size ?? 0, (int?)volume.Iops ?? 0, (int?)volume.Throughput ?? 0));
+        return held.DistinctBy(each => each.slot).ToDictionary();
+    }
+}

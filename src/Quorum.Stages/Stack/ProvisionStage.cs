@@ -1,0 +1,272 @@
+using Quorum.Foundation;
+using Quorum.Infra;
+using Quorum.Provisioning.Pinning;
+using Quorum.Settings;
+using Quorum.Stack;
+using Quorum.Stack.Balancer;
+using Quorum.Stack.Company;
+using Quorum.Stack.Engines;
+using Quorum.Stack.Graph;
+
+namespace Quorum.Provisioning;
+
+/// <param name="Changes">What was created, changed or removed, for the reports.</param>
+public sealed record ProvisionResult(StageOutcome Outcome, InfraOutputs Outputs, IReadOnlyList<InfraChange> Changes);
+
+/// <summary>Gives the settings to apply, once it is known what the stack has.</summary>
+/// <param name="present">Null when nothing is provisioned. It has no slots when only volumes are left.</param>
+public delegate Task<QuorumSettings> StackKeeping(InfraOutputs? present, CancellationToken cancellation);
+
+/// <summary>Makes the infrastructure match <c>infra/</c>: repair, preview, guards, and an update if anything differs.</summary>
+public sealed class ProvisionStage(
+    IClock? clock = null, HttpMessageHandler? handler = null, PlanCheck? check = null, StackKeeping? keep = null)
+{
+    public const string Name = "ProvisionInfra";
+
+    internal Func<StackClients>? Clients { get; init; }
+
+    /// <summary>Gets a plan that has passed all guards, just before it is applied.</summary>
+    internal PlanCheck? BeforeUpdate { get; init; }
+
+    /// <summary>Null when the account is not to be checked.</summary>
+    internal AccountFit? Fit { get; init; }
+
+    /// <summary>Finds the volumes that a slot has given up. It is null when nobody asks EC2.</summary>
+    internal ReplacedVolumes? Replaced { get; init; }
+
+    /// <summary>Finds the volumes that slots have without the stack's knowledge. It is null when nobody asks EC2.</summary>
+    internal SlotVolumes? Volumes { get; init; }
+
+    internal WholeWithout IsWholeWithout { get; init; } = (_, _) => Task.FromResult(false);
+
+    /// <summary>Returns the release that has last updated the stack, as far as Quorum's own record knows.</summary>
+    internal Func<CancellationToken, Task<string?>>? RecordedRelease { get; init; }
+
+    private StackAccess Access => new(clock ?? SystemClock.Instance, handler, Clients);
+
+    /// <exception cref="StageException">A guard stopped the plan, or provisioning failed.</exception>
+    public async Task<ProvisionResult> RunAsync(QuorumSettings settings, IProgress<StageProgress> progress, CancellationToken cancellation)
+    {
+        using var stack = await ClusterStack.OpenAsync(Access, settings, writes: true, progress, cancellation);
+        await stack.RepairAsync(cancellation);
+        if (Replaced is not null) await stack.ForgetAsync(await Replaced.InAsync(stack.State.Graph, cancellation), cancellation);
+
+        settings = await KeptAsync(stack, cancellation);
+        await RequireFitAsync(stack, progress, cancellation);
+        var plan = await UpdateAndLeaveZoneAsync(stack, settings, progress, cancellation);
+        await stack.NoteHomeAsync(cancellation);
+
+        var outputs = OutputsReader.Read(stack.State.Graph.Outputs);
+        var local = await LocalReportAsync(settings, cancellation);
+        var outcome = StackWords.Of(plan, outputs, settings.Profile, local, stack.Log.Adopted);
+        string[] warnings = [.. plan.Warnings, .. await ForeignRulesAsync(stack, cancellation)];
+        foreach (var warning in warnings) outcome = outcome.With(StageOutcome.Warning, warning);
+        return new(outcome, local?.Locate(outputs) ?? outputs, plan.Changes);
+    }
+
+    private async Task<StackPlan> UpdateAndLeaveZoneAsync(
+        ClusterStack stack, QuorumSettings settings, IProgress<StageProgress> progress, CancellationToken cancellation)
+    {
+        var former = await FormerSubnets.ReadAsync(stack, settings, cancellation);
+        var plan = await UpdateAsync(stack, former.Kept, progress, cancellation);
+        if (await former.TryRemoveAsync(Access.Clock)) plan = plan.Then(await UpdateAsync(stack, settings, progress, cancellation));
+
+        return former.AddTo(plan);
+    }
+
+    /// <returns>The first plan that has passed the guards. A later one has only what a failure has left of it.</returns>
+    private async Task<StackPlan> UpdateAsync(
+        ClusterStack stack, QuorumSettings settings, IProgress<StageProgress> progress, CancellationToken cancellation)
+    {
+        settings = await KeptGroups.AddFromAccountAsync(settings, stack.State.Graph, stack.Clients.Signed, cancellation);
+        var preview = new UpdatePreview(stack.Engine, stack.State.Graph, AmiLock.Pinned(settings), progress);
+        progress.Report(new(settings.Profile, "planning"));
+        var plan = await GuardedPlanAsync();
+        while (plan.Blocked.Count > 0)
+        {
+            // An older engine ends its preview at a protection, so the guards see the plan once more.
+            var lifted = plan.Blocked;
+            await stack.UnprotectAsync(lifted.Select(step => step.Urn), cancellation);
+            plan = await GuardedPlanAsync();
+            if (plan.Blocked.Intersect(lifted).Any()) break;
+        }
+
+        if (plan.IsEmpty) return plan;
+
+        if (BeforeUpdate is not null) await BeforeUpdate(plan.Steps, cancellation);
+        stack.Log.TellPlan(plan, "will");
+        progress.Report(new(settings.Profile, "updating", Detail: StackWords.Describe(plan)));
+        try
+        {
+            var refresh = settings.Provision.Refresh && preview.MayRefresh;
+            await stack.WriteAsync(() => stack.Engine.ApplyAsync(refresh, cancellation), cancellation);
+            await stack.ReadAsync(cancellation);
+        }
+        catch (StackException failure)
+        {
+            if (!await new Strays(stack, cancellation).AdoptAfterAsync(failure)) throw;
+
+            await UpdateAsync(stack, settings, progress, cancellation);
+        }
+
+        return plan;
+
+        async Task<StackPlan> GuardedPlanAsync()
+        {
+            var previewed = await preview.RunAsync(settings.Provision.Refresh, cancellation);
+            if (await SuccessorsAsync(stack, previewed, cancellation) is [_, ..] successors)
+            {
+                await stack.MendAsync(new() { Adopted = successors }, cancellation, staysOnRecord: true);
+                await stack.RefreshAsync(cancellation);
+                successors.ForEach(stack.Log.TellAdopted);
+                previewed = await preview.RunAsync(settings.Provision.Refresh, cancellation);
+            }
+
+            return await GuardAsync(stack, previewed, settings, cancellation);
+        }
+    }
+
+    /// <summary>Returns what <see cref="RunAsync"/> would change. It changes nothing in the account, the state or the checkout.</summary>
+    /// <exception cref="StageException">A guard would stop the plan.</exception>
+    public async Task<IReadOnlyList<InfraChange>> PreviewAsync(
+        QuorumSettings settings, IProgress<StageProgress> progress, CancellationToken cancellation) =>
+        (await PlanAsync(settings, progress, cancellation)).Changes;
+
+    internal async Task<StackPlan> PlanAsync(QuorumSettings settings, IProgress<StageProgress> progress, CancellationToken cancellation)
+    {
+        using var stack = await ClusterStack.OpenAsync(Access, settings, writes: false, progress, cancellation);
+        var looks = settings.Provision.Refresh;
+        var strays = looks ? await new Strays(stack, cancellation).DecideAsync() : [];
+        foreach (var stray in strays) stack.Log.Tell(stray.Name, "would be adopted", $"if {stray.Id} exists and is this cluster's");
+
+        settings = await KeptAsync(stack, cancellation);
+        settings = looks
+            ? await KeptGroups.AddFromAccountAsync(settings, stack.State.Graph, stack.Clients.Signed, cancellation)
+            : KeptGroups.AddFromState(settings, stack.State.Graph);
+        await RequireFitAsync(stack, progress, cancellation);
+        progress.Report(new(settings.Profile, stack.State.Exists ? "planning" : "there is no stack yet"));
+        var former = await FormerSubnets.ReadAsync(stack, settings, cancellation);
+        var plan = await PreviewOnlyAsync(stack, AmiLock.Pinned(former.Previewed), progress, cancellation);
+        var successors = looks ? await SuccessorsAsync(stack, plan, cancellation) : [];
+        plan = await GuardAsync(stack, plan.Adopting(successors), settings, cancellation);
+        plan = former.AddTo(plan);
+        stack.Log.TellPlan(plan, "would");
+        return looks ? plan with { Warnings = [.. plan.Warnings, .. await ForeignRulesAsync(stack, cancellation)] } : plan;
+    }
+
+    /// <summary>Reads the outputs of the existing infrastructure without changing anything, for a later stage that runs alone.</summary>
+    /// <exception cref="StageException">Nothing is provisioned yet.</exception>
+    public async Task<InfraOutputs> ReadOutputsAsync(QuorumSettings settings, CancellationToken cancellation)
+    {
+        var stack = await ReadAsync(settings, cancellation);
+        var outputs = StackSlots.ClusterOf(stack.Graph) ?? throw StackWords.NoCluster(stack, settings);
+        if (await LocalReportAsync(settings, cancellation) is not { } local) return outputs;
+
+        outputs = local.Locate(outputs);
+        var gone = outputs.Slots.Where(slot => slot.Address is null).Select(slot => slot.Name).ToList();
+        return gone.Count > 0
+            ? throw new StageException($"The embedded AWS has no instance of {Words.List(gone)}.", Advice.ProvisionInfra)
+            : outputs;
+    }
+
+    /// <summary>What was last applied, without the slots' addresses. The embedded AWS need not run.</summary>
+    /// <returns>Null when nothing is provisioned.</returns>
+    public async Task<InfraOutputs?> FindOutputsAsync(QuorumSettings settings, CancellationToken cancellation) =>
+        StackSlots.ClusterOf((await ReadAsync(settings, cancellation)).Graph);
+
+    internal async Task<StackState> ReadAsync(QuorumSettings settings, CancellationToken cancellation)
+    {
+        using var stack = await ClusterStack.OpenAsync(Access, settings, writes: false, progress: null, cancellation);
+        return stack.State;
+    }
+
+    private static async Task<StackPlan> PreviewOnlyAsync(
+        ClusterStack stack, InfraConfig config, IProgress<StageProgress> progress, CancellationToken cancellation)
+    {
+        // The engine cannot preview a missing stack, and creating one would be a change.
+        var (profile, refresh) = (stack.Settings.Profile, stack.Settings.Provision.Refresh);
+        if (!stack.State.Exists) return StackPlan.Between(null, ResourceGraph.Parse(await GraphExport.ExportAsync(config, profile)));
+
+        var preview = new UpdatePreview(stack.Engine, stack.State.Graph, config, progress);
+        try
+        {
+            return await preview.RunAsync(refresh, cancellation);
+        }
+        catch (StackException refused) when (refresh && refused.Message.Contains("not authorized", StringComparison.Ordinal))
+        {
+            progress.Report(new(profile, "planning from the state alone", Detail: "these credentials may not read all resources"));
+            return await preview.RunAsync(refresh: false, cancellation);
+        }
+    }
+
+    private async Task RequireFitAsync(ClusterStack stack, IProgress<StageProgress> progress, CancellationToken cancellation)
+    {
+        FixedOptions.RequireKeyToStay(stack.State.Graph, stack.Settings.Infra);
+        if (Fit is not null) await Fit.RequireAsync(stack.State.Graph, progress, cancellation);
+    }
+
+    private async Task<QuorumSettings> KeptAsync(ClusterStack stack, CancellationToken cancellation)
+    {
+        if (keep is null) return stack.Settings;
+
+        var kept = await keep(StackSlots.Of(stack.State.Graph), cancellation);
+        return kept with { Provision = stack.Settings.Provision with { Allow = kept.Provision.Allow } };
+    }
+
+    private async Task<List<GraphResource>> SuccessorsAsync(ClusterStack stack, StackPlan plan, CancellationToken cancellation)
+    {
+        stack.Log.TellGone(plan.Gone);
+        return Volumes is null || !stack.State.Exists ? [] : await Volumes.SuccessorsAsync(plan, cancellation);
+    }
+
+    private async Task<IReadOnlyList<string>> ForeignRulesAsync(ClusterStack stack, CancellationToken cancellation) =>
+        Volumes is null ? [] : await ForeignRules.WarningsAsync(stack.Clients.Ec2, stack.State.Graph, cancellation);
+
+    /// <returns>The plan with a warning for each loss.</returns>
+    private async Task<StackPlan> GuardAsync(ClusterStack stack, StackPlan plan, QuorumSettings settings, CancellationToken cancellation)
+    {
+        // A loss is told at once, because a guard or a failure may end the run, and the next one may not see it any more.
+        var madeAgain = plan.Creates.Select(create => stack.Log.Gone.GetValueOrDefault(create.Urn)).OfType<GraphResource>();
+        var losses = await LostData.DescribeAsync([.. madeAgain], IsWholeWithout, cancellation);
+        if (await WasTakenBackAsync(stack, cancellation)) losses.Add(stack.Log.BlameAnOlderRelease(plan));
+        foreach (var loss in losses) stack.Log.Tell("warning", loss);
+
+        if (check is not null) await check(plan.Steps, cancellation);
+        new ZoneExchange(settings.Infra, StackZone.In(stack.State.Graph)).RequireRoom();
+        BalancerGuard.Require(plan.Steps, stack.State.Graph, settings.Consent);
+        RequireAllowed(plan, settings);
+        return plan with { Warnings = losses };
+    }
+
+    private async Task<bool> WasTakenBackAsync(ClusterStack stack, CancellationToken cancellation)
+    {
+        var graph = stack.State.Graph;
+        if (RecordedRelease is null || StackSlots.ClusterOf(graph) is null) return false;
+
+        return !graph.Outputs.TryGetProperty(QuorumRelease.Output, out _) && await RecordedRelease(cancellation) is not null;
+    }
+
+    /// <summary>Asks the guards that need nothing but the plan.</summary>
+    internal static void RequireAllowed(StackPlan plan, QuorumSettings settings)
+    {
+        var destroyed = plan.Steps.Where(step => DriftGuard.Destroys(step.Operation)).Concat(plan.Blocked);
+        var allowed = destroyed.Select(step => step.Name).Where(settings.Consent.Allows).ToList();
+        FixedOptions.RequirePathToStay(plan.Steps);
+        DriftGuard.Require(plan.Steps, allowed);
+        if (settings.Provision.AsDeployRole) DriftGuard.RequireNothingByHand(plan.Steps, settings.Profile);
+
+        var unnamed = plan.Blocked.Select(step => step.Name).Except(allowed).ToList();
+        if (unnamed.Count > 0)
+            throw new StageException(
+                $"The plan was stopped before anything changed. It would destroy what is protected: {Words.List(unnamed)}.",
+                $"if you mean it: {settings.Consent.Allowing(unnamed)}");
+    }
+
+    private async Task<EmbeddedAccount.Report?> LocalReportAsync(QuorumSettings settings, CancellationToken cancellation)
+    {
+        if (settings.Cloud != CloudKind.Local) return null;
+
+        using var account = Access.EmbeddedAccountOf(settings);
+        return await account.ReportAsync(cancellation);
+    }
+}

@@ -1,0 +1,108 @@
+using Amazon.EC2;
+using Amazon.EC2.Model;
+using Quorum.Clients.Aws;
+using Quorum.Foundation;
+using Quorum.Provisioning;
+using Quorum.Settings;
+using Quorum.Stack.Engines;
+using Quorum.Stack.Graph;
+using static Quorum.Clients.Aws.TaggedInstances;
+
+namespace Quorum.Stack;
+
+/// <summary>Returns true when the nodes outside these slots have a master, and a started copy of every shard.</summary>
+internal delegate Task<bool> WholeWithout(IReadOnlyCollection<string> slots, CancellationToken cancellation);
+
+/// <summary>
+/// Looks at the account before a plan makes a slot's volume. A slot finds its volume by its tags, and cannot start when two have them.
+/// </summary>
+internal sealed class SlotVolumes(Func<IAmazonEC2> ec2, QuorumSettings settings, WholeWithout isWholeWithout)
+{
+    /// <returns>The volumes to adopt in the place of new ones, each with its id.</returns>
+    /// <exception cref="StageException">A person must decide about some. All are named.</exception>
+    public async Task<List<GraphResource>> SuccessorsAsync(StackPlan plan, CancellationToken cancellation)
+    {
+        var wanted = plan.Creates.Where(resource => resource.Type == AwsTypes.Volume && resource.Tag(SlotTag) is not null).ToList();
+        if (wanted.Count == 0) return [];
+
+        var all = await AwsFailures.Explain(
+            "The slots' volumes could not be read",
+            "ec2:DescribeVolumes",
+            () => ec2().SlotVolumesAsync(settings.ClusterName, cancellation));
+        var bySlot = all.Where(volume => volume.State?.Value is not ("deleting" or "deleted")).ToLookup(each => each.Tags.Value(SlotTag));
+        var candidates = wanted.Select(resource => new Candidate(resource, [.. bySlot[resource.Tag(SlotTag)]])).ToList();
+        candidates.RemoveAll(candidate => candidate.Volumes.Count == 0);
+
+        RequireOneThatFits(candidates);
+        await RequireConsentToOldDataAsync(candidates, cancellation);
+        return candidates.ConvertAll(candidate => candidate.Wanted with { Id = candidate.Volumes[0].VolumeId });
+    }
+
+    private static void RequireOneThatFits(List<Candidate> candidates)
+    {
+        var misfits = candidates
+            .Where(each => each.Misfit is not null)
+            .Select(each => $"{Environment.NewLine}  {each.Slot}: {each.Misfit}");
+        if (!misfits.Any()) return;
+
+        throw new StageException(
+            $"No volume was made. The stack lacks a slot's volume, and cannot adopt what the account has:{string.Concat(misfits)}",
+            $"take the tag from each volume that the slot must not use: aws ec2 delete-tags --tags Key={SlotTag} --resources VOLUME\n"
+                + $"then {Advice.Again}");
+    }
+
+    /// <summary>Such a node has its former id, so the cluster trusts its copies where it has no others.</summary>
+    private async Task RequireConsentToOldDataAsync(List<Candidate> candidates, CancellationToken cancellation)
+    {
+        var restored = candidates.FindAll(each => each.Snapshot is not null);
+        var unasked = restored.FindAll(each => !settings.Consent.AllowsThisRun(each.Consent));
+        if (unasked.Count == 0 || await isWholeWithout(restored.ConvertAll(each => each.Slot), cancellation)) return;
+
+        var lines = "";
+        foreach (var each in unasked)
+        {
+            var taken = await DateOfAsync(each.Snapshot!, cancellation);
+            lines += $"{Environment.NewLine}  {each.Slot}: {each.Volumes[0].VolumeId} has the data of {taken}, from {each.Snapshot}";
+        }
+
+        throw new StageException(
+            "No volume was adopted. The other nodes do not show a master and every primary, "
+                + $"so what was written after this EBS snapshot may be lost:{lines}",
+            $"if the other slots can come back, bring them back first: {Advice.Status}\n"
+                + $"to go on with the data of that time: {settings.Consent.Allowing(unasked.Select(each => each.Consent))}");
+    }
+
+    // A snapshot may have been deleted since.
+    private Task<string> DateOfAsync(string snapshot, CancellationToken cancellation)
+    {
+        const string unknown = "an unknown time";
+        return AwsFailures.OrElse(_ => unknown, async () =>
+        {
+            var request = new DescribeSnapshotsRequest { Filters = [new("snapshot-id", [snapshot])] };
+            var answer = await AwsFailures.Classify(snapshot, () => ec2().DescribeSnapshotsAsync(request, cancellation), cancellation);
+            return answer.Snapshots is [{ StartTime: { } start }] ? $"{start.ToUniversalTime():yyyy-MM-dd HH':'mm} UTC" : unknown;
+        });
+    }
+
+    /// <param name="Volumes">Those of the account that have the slot's tags.</param>
+    private sealed record Candidate(GraphResource Wanted, List<Volume> Volumes)
+    {
+        public string Slot => Wanted.Tag(SlotTag)!;
+
+        public string? Snapshot => Volumes[0].SnapshotId is [_, ..] id ? id : null;
+
+        public string Consent => $"restored-{Wanted.Name}";
+
+        /// <summary>The provider could change neither zone nor key, and would replace the volume.</summary>
+        public string? Misfit => Volumes switch
+        {
+            [_, _, ..] => $"{string.Join(" and ", Volumes.Select(volume => volume.VolumeId))} have its tags",
+            [var only] when Wanted.Text("availabilityZone") is { } zone && only.AvailabilityZone != zone =>
+                $"{only.VolumeId} is in {only.AvailabilityZone}, and the slot in {zone}",
+            [{ Encrypted: not true } only] => $"{only.VolumeId} is not encrypted",
+            [{ KmsKeyId: { } has } only] when Wanted.Text("kmsKeyId") is ['a', 'r', 'n', ..] key && has != key =>
+                $"{only.VolumeId} is encrypted with {has}, and the cluster with {key}",
+            _ => null,
+        };
+    }
+}

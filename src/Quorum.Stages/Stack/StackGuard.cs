@@ -1,0 +1,68 @@
+using Amazon.ECS.Model;
+using Quorum.Aws;
+using Quorum.Clients.Aws;
+using Quorum.Foundation;
+using Quorum.Rollout;
+using Quorum.Settings;
+using Quorum.Stack.Engines;
+using Quorum.Stack.Graph;
+using Task = System.Threading.Tasks.Task;
+
+namespace Quorum.Stack;
+
+/// <summary>The stack is not that of the cluster which the settings name. No option overrides it.</summary>
+internal sealed class WrongStackException(string message, Remedy remedy) : StageException(message, remedy);
+
+/// <summary>Refuses the stack of another cluster, and a second stack for a cluster that exists.</summary>
+internal sealed class StackGuard(QuorumSettings settings, StackClients clients)
+{
+    private readonly StackPlace _place = new(settings);
+
+    public async Task RequireAsync(StackState state, CancellationToken cancellation)
+    {
+        if (state.Owner is not null) _place.RequireSameCluster(state.Owner);
+
+        var (home, _) = await StackRecord.ReadAsync(clients.Ssm, settings, cancellation);
+        _place.RequireSameHome(home);
+
+        // The name of a group is unique, so only one stack can have made it. ECS gives its cluster to any stack that asks.
+        var hasTheCluster = state.Owner is { HasEcsCluster: true };
+        if (state.Graph.OfType(AwsTypes.Group).Any() || (hasTheCluster && home == _place.Home)) return;
+
+        var evidence = await AwsFailures.Explain(
+            $"AWS could not be asked whether the cluster {settings.ClusterName} exists",
+            "ecs:Describe*, ecs:List*, ec2:DescribeVolumes",
+            async () => await InEcsAsync(hasTheCluster, cancellation) ?? (state.Owner is null ? await VolumesAsync(cancellation) : null));
+        if (evidence is null) return;
+
+        var where = home is null ? "is somewhere else" : $"was in the {home}";
+        throw _place.Misplaced(
+            $"The cluster {_place.Cluster} exists, with {evidence}, but the {_place.Home} does not have it. Its state {where}.");
+    }
+
+    // ECS knows a deleted cluster for a while, so its name alone proves nothing.
+    private async Task<string?> InEcsAsync(bool hasTheCluster, CancellationToken cancellation)
+    {
+        var ecs = new EcsClusterReader(clients.Ecs, settings.EcsClusterName);
+        try
+        {
+            var services = (await ecs.ServicesAsync(cancellation)).Count(service => service.Status != "INACTIVE");
+            if (services > 0) return Words.Count(services, "service");
+
+            // An instance can stay registered after a Destroy has deleted its group.
+            var instances = hasTheCluster ? 0 : (await ecs.InstancesAsync(cancellation)).Count;
+            return instances > 0 ? Words.Count(instances, "instance") : null;
+        }
+        catch (RefusedPortException e) when (e.InnerException is ClusterNotFoundException)
+        {
+            return null;
+        }
+    }
+
+    private async Task<string?> VolumesAsync(CancellationToken cancellation)
+    {
+        var found = await clients.Ec2.SlotVolumesAsync(settings.ClusterName, cancellation);
+        var volumes = found.FindAll(volume => volume.State?.Value is not ("deleting" or "deleted"));
+        return volumes.Count == 0 ? null : $"data in {Words.List(volumes.Select(volume => volume.VolumeId))}";
+    }
+}

@@ -1,0 +1,73 @@
+using Pulumi.Automation;
+using Quorum.Foundation;
+using Quorum.Provisioning;
+using Quorum.Stack.Engines;
+
+namespace Quorum.Stack;
+
+/// <summary>Names each deletion, replacement, adoption and repair in lines that are always printed. It counts the rest by kind.</summary>
+internal sealed class StackLog(IProgress<StageProgress> progress)
+{
+    private const string Create = "create", Update = "update";
+
+    private bool _restores;
+
+    /// <summary>The URNs that this run has adopted.</summary>
+    public HashSet<string> Adopted { get; } = [];
+
+    /// <summary>By URN, what this run has found missing in the account.</summary>
+    public Dictionary<string, GraphResource> Gone { get; } = [];
+
+    public void Tell(string name, string state, string? detail = null) => progress.Report(StageProgress.Notice(name, state, detail));
+
+    public void TellAdopted(GraphResource resource)
+    {
+        Adopted.Add(resource.Urn);
+        Tell(resource.Name, "adopted", resource.Id);
+    }
+
+    public void TellGone(IEnumerable<GraphResource> resources)
+    {
+        foreach (var resource in resources.Where(each => Gone.TryAdd(each.Urn, each)))
+            Tell(resource.Name, "is gone", $"the account no longer has the {KindOf(resource.Type)} {resource.Id}");
+    }
+
+    /// <summary>From now on the plan's creates and updates are named too, because they bring back what was taken.</summary>
+    /// <returns>The warning for that.</returns>
+    public string BlameAnOlderRelease(StackPlan plan)
+    {
+        _restores = true;
+        var resources = Words.Count(plan.Steps.DistinctBy(step => step.Urn).Count(), "resource");
+        return $"a release of Quorum before 1.3.0 has deployed since the last run, and took the stack back. {resources} differ now. "
+            + $"Whoever ran it must get this commit, or run {Advice.To("Update")}";
+    }
+
+    /// <param name="tense">Either "will" or "would".</param>
+    public void TellPlan(StackPlan plan, string tense)
+    {
+        var byVerb = plan.Steps.GroupBy(step => VerbOf(step, plan)).Where(steps => steps.Key is not null);
+        foreach (var steps in byVerb.OrderBy(steps => steps.Key is Create or Update).ThenBy(steps => steps.Key, StringComparer.Ordinal))
+        {
+            var kinds = steps.GroupBy(step => KindOf(step.Type), step => step.Name).OrderBy(kind => kind.Key, StringComparer.Ordinal);
+            var lines = steps.Key is Create or Update
+                ? [Words.List(kinds.Select(kind => $"{kind.Count()} {kind.Key}"))]
+                : kinds.Select(kind => $"{kind.Key} {Words.List(kind.Order(StringComparer.Ordinal))}");
+            foreach (var line in lines) Tell($"{tense} {steps.Key}", line);
+        }
+    }
+
+    /// <returns>Null for the second and third step of a replacement, and for what is nothing in the account.</returns>
+    private string? VerbOf(PlannedStep step, StackPlan plan) => step.Operation switch
+    {
+        _ when step.Type.Split(':')[0] is "pulumi" or "quorum" => null,
+        OperationType.CreateReplacement => null,
+        OperationType.Import => "adopt",
+        OperationType.DeleteReplaced => plan.Steps.Contains(step with { Operation = OperationType.Replace }) ? null : "delete",
+        OperationType.Create when Gone.ContainsKey(step.Urn) => "make again",
+        OperationType.Create or OperationType.Update when _restores => "restore",
+        OperationType.Update when plan.Drifted.Contains(step.Urn) => "repair",
+        _ => $"{step.Operation}".ToLowerInvariant(),
+    };
+
+    private static string KindOf(string type) => type.Split(':')[^1];
+}

@@ -1,0 +1,46 @@
+using Quorum.Foundation;
+using Quorum.Settings;
+using Quorum.Stack.Engines;
+
+namespace Quorum.Stack;
+
+/// <summary>The cluster and the stack that the settings name. One cluster has one stack, and one stack one cluster.</summary>
+internal sealed class StackPlace(QuorumSettings settings)
+{
+    public StackHome Home { get; } = StackHome.Of(settings);
+
+    public string Cluster => Describe(settings.ClusterName, settings.AccountId, settings.Region);
+
+    private string ProfileFile => ParameterFile.NameOf(settings.Profile);
+
+    public bool IsOf(StackOwner owner) => Describe(owner) == Cluster;
+
+    /// <param name="owner">Whose resources this stack has.</param>
+    public void RequireSameCluster(StackOwner owner)
+    {
+        if (IsOf(owner)) return;
+
+        throw new WrongStackException(
+            $"The {Home} belongs to the cluster {Describe(owner)}, not to {Cluster}.",
+            $"for a cluster of its own, give stateBackend in {ProfileFile} a folder that no other repository uses\n"
+                + "if the stack's cluster is yours, correct ClusterName, DeployAccount and DeployRegion");
+    }
+
+    /// <param name="known">Where this cluster has its state; null when that is not known.</param>
+    public void RequireSameHome(StackHome? known)
+    {
+        if (known?.MayBe(Home) == false)
+            throw Misplaced($"The cluster {Cluster} has its state in the {known}, not in the {Home}.");
+    }
+
+    public WrongStackException Misplaced(string message) => new(
+        message,
+        $"correct stateBackend in {ProfileFile}, and use the profile that the cluster was deployed with\n"
+            + "if you mean a new cluster, give it another ClusterName\n"
+            + $"if the state was lost or moved, see {Advice.Docs("lost-state")}");
+
+    private string Describe(StackOwner owner) =>
+        Describe(owner.Cluster, owner.Account ?? settings.AccountId, owner.Region ?? settings.Region);
+
+    private static string Describe(string cluster, string account, string region) => $"{cluster} (account {account}, {region})";
+}

@@ -1,0 +1,140 @@
+using Quorum.Clients.Aws;
+using Quorum.Foundation;
+using Quorum.Infra.Components;
+using Quorum.Provisioning;
+using Quorum.Provisioning.Pinning;
+using Quorum.Settings;
+using Quorum.Stack.Engines;
+using Quorum.Stack.Graph;
+
+namespace Quorum.Stack;
+
+/// <summary>Deletes what a stack has, whatever the settings declare. What holds data stays, unless a person has named it.</summary>
+/// <param name="named">Logical names or URNs.</param>
+internal sealed class Teardown(ClusterStack stack, IReadOnlyCollection<string> named, IProgress<StageProgress> progress)
+{
+    private const string SnapshotBucket = "snapshot-bucket";
+
+    /// <summary>An earlier run has accepted the names, so one that the stack lacks is deleted already.</summary>
+    public bool AreNamesChecked { get; init; }
+
+    /// <summary>The outcome when AWS has no such stack, and else null. The guard has seen that it has no such cluster either.</summary>
+    public StageOutcome? WithoutAStack => stack.State.Exists || Settings.Cloud != CloudKind.Aws
+        ? null
+        : StageOutcome.Unchanged(DestroyStage.Name, $"there is no stack {Settings.Profile}, so there is nothing to delete");
+
+    private ResourceGraph Graph => stack.State.Graph;
+
+    private QuorumSettings Settings => stack.Settings;
+
+    /// <summary>Makes the plan. It only reads.</summary>
+    /// <exception cref="StageException">This run could not carry it out.</exception>
+    public async Task<DestroyPlan> PlanAsync(CancellationToken cancellation)
+    {
+        var plan = DestroyPlan.Of(Graph, [.. named.Where(name => !IsDeletedAlready(name))]);
+        if (plan.Kept.Count > 0) stack.Engine.RequirePartialDestroy();
+        RequireRights(Settings, Graph, plan);
+        await new Strays(stack, cancellation).DecideAsync();
+        return plan;
+    }
+
+    /// <summary>Returns the plan's deletions as steps, for the log.</summary>
+    public static StackPlan StepsOf(ResourceGraph stack, DestroyPlan plan)
+    {
+        var deleted = stack.Resources.IntersectBy(plan.Deleted, resource => resource.Urn);
+        return StackPlan.Between(stack with { Resources = [.. deleted] }, StackState.Missing.Graph);
+    }
+
+    public static void RequireRights(QuorumSettings settings, ResourceGraph stack, DestroyPlan plan)
+    {
+        var types = stack.Resources.IntersectBy(plan.Deleted, resource => resource.Urn).Select(resource => resource.Type);
+        if (!settings.Provision.AsDeployRole || !types.Intersect(ProvisioningRights.ByHand).Any()) return;
+
+        throw new StageException(
+            "Nothing was deleted: the deploy role may not delete roles, keys or buckets.",
+            $"log in as an administrator of the account, then {Advice.Again}");
+    }
+
+    /// <summary>Meets a lock or a missing right while the cluster still runs. It deletes nothing.</summary>
+    public async Task PrepareAsync(DestroyPlan plan, CancellationToken cancellation)
+    {
+        foreach (var bucket in Among(plan.Deleted).Where(IsBucket))
+            await OnBucketAsync(bucket, "listed", "s3:ListBucketVersions", s3 => s3.FirstVersionsAsync(cancellation));
+
+        // A fresh clone has no configuration, and before 3.249 Pulumi destroys nothing without it.
+        await stack.Engine.ConfigureAsync(AmiLock.Pinned(Settings), cancellation);
+        if (Settings.Provision.Refresh) await stack.RefreshAsync(cancellation);
+    }
+
+    /// <summary>
+    /// Call this when no node writes any more. The engine deletes a bucket's policy and public access block first, and would
+    /// then fail at a bucket with objects.
+    /// </summary>
+    public async Task EmptyBucketsAsync(DestroyPlan plan, CancellationToken cancellation)
+    {
+        foreach (var bucket in Among(plan.Deleted).Where(IsBucket)) await EmptyAsync(bucket, cancellation);
+    }
+
+    public async Task<StageOutcome> RunAsync(DestroyPlan announced, CancellationToken cancellation)
+    {
+        // The refresh may have found some of them gone, and the engine refuses a URN that the stack lacks.
+        var deleted = Among(announced.Deleted);
+        var kept = Among(announced.Kept);
+        var hasSecured = await SecureAsync(kept, cancellation);
+
+        await stack.UnprotectAsync(deleted.Where(resource => resource.Protect).Select(resource => resource.Urn), cancellation);
+        var plan = announced with { Kept = kept.ConvertAll(resource => resource.Urn) };
+        if (deleted.Count > 0) await stack.WriteAsync(() => stack.Engine.DestroyAsync(plan.Kept, cancellation), cancellation);
+        if (kept.Count == 0) await stack.ForgetHomeAsync();
+
+        var outcome = StageOutcome.Changed(
+            DestroyStage.Name,
+            $"{deleted.Count} resources deleted, {plan.KeptNames.Count} kept",
+            ("deleted", $"{deleted.Count}"),
+            ("kept", Words.List(plan.KeptNames)));
+        return deleted.Count > 0 || hasSecured ? outcome : outcome with { Result = StageResult.Unchanged };
+    }
+
+    /// <summary>An earlier Destroy may have named what stays now, and may have got as far as to open it.</summary>
+    private async Task<bool> SecureAsync(List<GraphResource> kept, CancellationToken cancellation)
+    {
+        var isClosed = kept.Exists(resource => resource is { Type: AwsTypes.PublicAccessBlock, Name: $"{SnapshotBucket}-closed" });
+        if (!isClosed && kept.Find(resource => resource.Name == SnapshotBucket) is { } bucket)
+            await OnBucketAsync(bucket, "closed", "s3:PutBucketPublicAccessBlock", s3 => s3.BlockPublicAccessAsync(cancellation));
+
+        var exposed = kept
+            .Where(resource => resource is { Type: AwsTypes.Volume or AwsTypes.Bucket or AwsTypes.Key, Custom: true, Protect: false })
+            .Select(resource => resource.Urn)
+            .ToList();
+        if (exposed.Count == 0) return false;
+
+        await stack.WriteAsync(() => stack.Engine.MendAsync(new() { Protected = exposed }, cancellation), cancellation);
+        return true;
+    }
+
+    private Task<int> EmptyAsync(GraphResource bucket, CancellationToken cancellation) => OnBucketAsync(
+        bucket,
+        "emptied",
+        "s3:DeleteObjectVersion",
+        s3 => s3.EmptyAsync(count => progress.Report(new(bucket.Name, "emptying", Detail: $"{count} versions deleted")), cancellation));
+
+    private Task<T> OnBucketAsync<T>(GraphResource bucket, string done, string right, Func<S3Bucket, Task<T>> call) => AwsFailures.Explain(
+        $"The bucket {bucket.Name} could not be {done}",
+        right,
+        () => call(new(stack.Clients.S3(), bucket.Text("bucket") ?? bucket.Id!, Settings.AccountId)));
+
+    /// <summary>The command that has deleted some data can be run again. Any other unknown name is a slip, and is refused.</summary>
+    private bool IsDeletedAlready(string name)
+    {
+        if (Graph.Resources.Any(resource => DestroyPlan.Means(name, resource))) return false;
+
+        var told = StackSlots.Told(Graph);
+        IEnumerable<SlotOutputs> former = [.. told?.Slots ?? [], .. told?.KeptVolumes ?? []];
+        var volumes = former.Select(slot => slot.Name).Concat(Settings.Infra.Slots.Select(slot => slot.Name)).Select(DriftGuard.VolumeOf);
+        return AreNamesChecked || name is SnapshotBucket or "key" or "github-provider" || volumes.Contains(name);
+    }
+
+    private static bool IsBucket(GraphResource resource) => resource.Type == AwsTypes.Bucket;
+
+    private List<GraphResource> Among(IEnumerable<string> urns) => [.. Graph.Resources.IntersectBy(urns, resource => resource.Urn)];
+}

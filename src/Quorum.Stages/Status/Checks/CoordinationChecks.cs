@@ -1,0 +1,120 @@
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Rollout.Reshaping;
+using Quorum.Smoke;
+using static Quorum.Smoke.Finding;
+
+namespace Quorum.Status.Checks;
+
+/// <summary>The master, who elects it, and what an interrupted run may have left behind.</summary>
+internal static class CoordinationChecks
+{
+    private const string Enable = "cluster.routing.allocation.enable";
+
+    private static string DeployClearsIt => $"An interrupted run has left it: {Advice.Deploy} clears it";
+
+    /// <summary>A task that waits longer than this in the master's queue fails the check.</summary>
+    private static readonly TimeSpan MaxPendingTask = TimeSpan.FromSeconds(30);
+
+    public static SmokeCheck[] All =>
+    [
+        new("master-elected",
+            "Without a master nothing can be changed. More than half of the voting nodes must run and reach each other on the transport "
+                + $"port: {Advice.Status}, then the log streams of the master slots",
+            (seen, _) => seen.Master is { Error: null, Value: null }
+                ? Fail("no elected master")
+                : seen.Master.Judge(master => Pass($"{master} is the elected master"))),
+        new("voters-are-masters",
+            "Clear exclusions (DELETE /_cluster/voting_config_exclusions?wait_for_removal=false) and see that every master-eligible node "
+                + "has joined; the voting configuration then grows by itself",
+            (seen, expected) => seen.Nodes.Judge(nodes =>
+                seen.Coordination.Judge(voting => Voters(nodes, voting.LastCommitted, expected)))),
+        new("no-voting-exclusions",
+            DeployClearsIt,
+            (seen, _) => seen.Coordination.Judge(voting => Of(
+                [.. Marks.Ours(voting.Exclusions).Select(node => $"{node} is excluded from voting")],
+                NoneOfOurs("no exclusions", voting.Exclusions)))),
+        new("no-shutdown-records",
+            DeployClearsIt,
+            (seen, _) => seen.Shutdowns.Judge(records => Of(
+                [.. records.Where(IsOurs).Select(record => Marked(record, seen))],
+                NoneOfOurs("no records", records.Select(record => Marked(record, seen)))))),
+        new("no-leftover-settings",
+            $"{DeployClearsIt}. If it stays, somebody else set it: PUT /_cluster/settings with the setting set to null",
+            (seen, _) => seen.Settings.Judge(LeftoverSettings)),
+        new("no-initial-master-nodes",
+            $"The bootstrapped flag (SSM parameter <path>/bootstrapped) must be set and the slot restarted: {Advice.RollService}; with "
+                + "the setting, a node that loses its volume may form a second cluster",
+            (seen, expected) => seen.Nodes.Judge(nodes => InitialMasters(nodes, expected.BootstrappedAt))),
+        new("pending-tasks",
+            $"The elected master is overloaded: {Advice.To("Curl", "/_cluster/pending_tasks").With("--curl-as", "elastic")}, "
+                + $"then its CPU, disk and heap ({Advice.Status})",
+            (seen, _) => seen.PendingTasks.Judge(tasks => Of(
+                [
+                    .. tasks.Where(task => task.InQueue > MaxPendingTask)
+                        .Select(task => $"{task.Source} waits for {task.InQueue.TotalSeconds:0} s"),
+                ],
+                $"nothing in the queue is older than {MaxPendingTask.TotalSeconds:0} s"))),
+    ];
+
+    /// <summary>A roll holds allocation at primaries, and a drain signs the names that it excludes. All else is the team's.</summary>
+    private static Finding LeftoverSettings(ClusterSettings settings)
+    {
+        const string exclude = ElasticsearchClient.ExcludedNames;
+        var drained = string.Join(',', Marks.Ours((settings.Given(exclude) ?? "").Split(',', StringSplitOptions.TrimEntries)));
+        List<string> left = [];
+        if (settings.Persistent.GetValueOrDefault(Enable) == "primaries") left.Add($"persistent {Enable} = primaries");
+        if (drained.Length > 0) left.Add($"{exclude} = {drained}");
+        var routing = settings.Persistent.Keys.Union(settings.Transient.Keys)
+            .Where(name => name.StartsWith("cluster.routing.", StringComparison.Ordinal));
+        return Of(left, NoneOfOurs("no temporary settings", routing.Select(name => $"{name} = {settings.Given(name)}")));
+    }
+
+    private static string NoneOfOurs(string none, IEnumerable<string> others) =>
+        string.Join(", ", others) is { Length: > 0 } theirs ? $"{none} of Quorum's; others have set: {theirs}" : none;
+
+    private static bool IsOurs(ShutdownRecord record) =>
+        new Rollout.ShutdownRecord(record.NodeId, Rollout.ClusterSnapshot.Foreign, record.Type, record.Reason) is var seen
+        && (seen.IsOurs || Marks.IsOurs(seen));
+
+    private static string Marked(ShutdownRecord record, SmokeObservation seen) =>
+        $"{NameOf(record.NodeId, seen.Nodes.Value)} is marked {record.Type} ({record.Reason})";
+
+    private static Finding Voters(IReadOnlyList<NodeInfo> nodes, IReadOnlyList<string> voters, SmokeExpectation expected)
+    {
+        var masters = nodes.Where(node => node.MasterEligible).Select(node => node.Id).ToList();
+        var missing = masters.Except(voters).Select(id => NameOf(id, nodes)).Order(StringComparer.Ordinal).ToList();
+        return Of(
+            [
+                .. voters.Except(masters).Select(id => $"{NameOf(id, nodes)} votes but is not a master-eligible node of the cluster"),
+                // With an even number Elasticsearch leaves one out on purpose, to avoid a tie.
+                .. missing.Count > (masters.Count % 2 == 0 ? 1 : 0)
+                    ? [$"{string.Join(", ", missing)} should vote but {(missing.Count == 1 ? "does" : "do")} not"]
+                    : Array.Empty<string>(),
+                .. from slot in expected.Slots
+                   from node in nodes
+                   where node.Name == slot.Name && node.MasterEligible != slot.MasterEligible
+                   select slot.MasterEligible
+                       ? $"{slot.Name} is not master-eligible, expected to be"
+                       : $"{slot.Name} is master-eligible, expected not to be",
+            ],
+            $"{voters.Count} voters: {string.Join(", ", voters.Select(id => NameOf(id, nodes)).Order(StringComparer.Ordinal))}");
+    }
+
+    private static string NameOf(string id, IReadOnlyList<NodeInfo>? nodes) => nodes?.FirstOrDefault(node => node.Id == id)?.Name ?? id;
+
+    private static Finding InitialMasters(IReadOnlyList<NodeInfo> nodes, DateTimeOffset? bootstrapped)
+    {
+        var with = nodes.Where(node => node.Settings.GetValueOrDefault("cluster.initial_master_nodes") is { Length: > 0 }).ToList();
+        var first = with.Where(node => node.Started < bootstrapped).ToList();
+        var why = bootstrapped is null
+            ? "and the bootstrapped flag is not set"
+            : "although it started after the bootstrapped flag was set";
+        return Of(
+            [.. with.Except(first).Select(node => $"{node.Name} has cluster.initial_master_nodes {why}")],
+            first.Count == 0
+                ? "no node has it"
+                : $"{string.Join(", ", first.Select(node => node.Name))} still from the cluster's first start; the flag is set, so the "
+                    + "next start goes without");
+    }
+}

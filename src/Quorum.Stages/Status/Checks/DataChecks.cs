@@ -1,0 +1,155 @@
+using System.Globalization;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Rollout;
+using Quorum.Smoke;
+using static Quorum.Smoke.Finding;
+using Finding = Quorum.Smoke.Finding;
+
+namespace Quorum.Status.Checks;
+
+/// <summary>Whether every shard has its copies, where they belong and with room to recover.</summary>
+internal static class DataChecks
+{
+    private const string Attributes = "cluster.routing.allocation.awareness.attributes";
+    private const string Forced = "cluster.routing.allocation.awareness.force.zone.values";
+    private const int ShardsShown = 5;
+
+    public static SmokeCheck[] All =>
+    [
+        new("health-green",
+            "GET /_cluster/allocation/explain says why a copy is not assigned; red: a primary is missing, see the runbook \"red\"; yellow "
+                + "right after a roll: wait",
+            (seen, _) => seen.Health.Judge(health => Green(health, seen.Shards.Value ?? []))),
+        new("copies-in-two-zones",
+            "Give the index at least one replica (PUT /<index>/_settings {\"index.number_of_replicas\": 1}), or accept it with "
+                + "zero-replicas in the profile's SkipRules; with replicas: allocation awareness on zone must be set on every node. "
+                + $"Then {Advice.Status}",
+            (seen, expected) => seen.Nodes.Judge(_ => seen.Shards.Judge(copies => TwoZones(copies, seen, expected))))
+        {
+            // Only a person can fix an index without replicas. A copy that starts or moves may be in place soon.
+            Settles = seen => seen.Shards.Value is not { } copies
+                || copies.GroupBy(copy => copy.ShardName).Any(shard => shard.Count() > 1 && Zones(shard, seen.Zones) < 2),
+        },
+        new("allocation-awareness",
+            $"{Attributes} = zone and {Forced} = all zones must be in every node's configuration: {Advice.RollService} registers the "
+                + "right task definition",
+            (seen, expected) => seen.Nodes.Judge(nodes => seen.Settings.Judge(settings => Awareness(nodes, settings, expected)))),
+        new("disk-below-low-watermark",
+            MakeRoom("VolumeSize"),
+            (seen, _) => seen.Stats.Judge(stats => Disk(stats, seen.Nodes.Value ?? [], seen.Settings.Value)))
+        {
+            Settles = seen => seen.Stats.Error is not null,
+            BetterRemedy = DiskRemedy,
+        },
+    ];
+
+    private static Finding Green(ClusterHealth health, IReadOnlyList<ShardCopy> copies)
+    {
+        if (health.Status == HealthStatus.Green) return Pass($"green, {health.ActiveShards} copies active");
+        if (health.Status == HealthStatus.Yellow && OnlyNewShards(copies) is [_, ..] shards)
+            return Pass($"yellow only while new shards get their copies: {Some(shards)}");
+
+        var missing = copies.Where(copy => !copy.Serves)
+            .Select(copy =>
+                $"{copy.ShardName} {(copy.Primary ? "primary" : "replica")} {copy.State.ToString().ToLowerInvariant()}{copy.Why}")
+            .ToList();
+        return Fail(
+            $"{health.Status.ToString().ToLowerInvariant()}: {health.UnassignedShards} unassigned, {health.InitializingShards} "
+                + $"initializing{(missing.Count > 0 ? $": {Some(missing)}" : "")}");
+    }
+
+    /// <summary>Returns the shards that lack copies if all of them are being made, and otherwise none.</summary>
+    public static List<string> OnlyNewShards(IEnumerable<ShardCopy> copies)
+    {
+        var lacking = copies.GroupBy(copy => copy.ShardName).Where(shard => !shard.All(copy => copy.Serves)).ToList();
+        return lacking.TrueForAll(IsBeingMade) ? lacking.ConvertAll(shard => shard.Key) : [];
+    }
+
+    /// <summary>A rollover, a shrink or a restore makes shards whose copies take time. Such a shard has lost nothing.</summary>
+    private static bool IsBeingMade(IEnumerable<ShardCopy> shard) =>
+        shard.Any(copy => copy.State == ShardState.Initializing || copy.IsQueued) && shard.All(copy => copy.Serves || copy.IsNew);
+
+    private static Finding TwoZones(IReadOnlyList<ShardCopy> copies, SmokeObservation seen, SmokeExpectation expected)
+    {
+        var shards = copies.GroupBy(copy => copy.ShardName).ToList();
+        if (shards.Count == 0) return Skip("there is no shard yet");
+        var inRepository = shards.RemoveAll(shard => shard.Count() == 1 && seen.Mounted.Contains(shard.First().Index));
+        var accepted = shards.RemoveAll(shard => shard.Count() == 1 && expected.AcceptsZeroReplicas);
+        var narrow = from shard in shards
+                     where Zones(shard, seen.Zones) < 2 && !IsBeingMade(shard)
+                     let started = shard.Count(copy => copy.Serves)
+                     select $"{shard.Key} has {started} started {(started == 1 ? "copy" : "copies in one zone")}";
+        return narrow.ToList() is { Count: > 0 } found
+            ? Fail($"{found.Count} of {shards.Count} shards would not survive the loss of a zone: {Some(found)}")
+            : Pass($"{shards.Count} shards, each in two zones or more"
+                + (inRepository > 0 ? $"; {inRepository} more mounted from snapshots" : "")
+                + (accepted > 0 ? $"; {accepted} more have no replica, which SkipRules allows" : ""));
+    }
+
+    private static string Some(List<string> all) =>
+        string.Join(", ", all.Take(ShardsShown)) + (all.Count > ShardsShown ? $" and {all.Count - ShardsShown} more" : "");
+
+    /// <summary>Like Elasticsearch, this counts a moving copy at its target: another may have entered the zone that it leaves.</summary>
+    private static int Zones(IEnumerable<ShardCopy> shard, IReadOnlyDictionary<string, string> zones) => shard
+        .Where(copy => copy.Serves)
+        .Select(copy => zones.GetValueOrDefault(copy.TargetName ?? copy.NodeName ?? "", ""))
+        .Where(zone => zone.Length > 0)
+        .Distinct()
+        .Count();
+
+    private static Finding Awareness(IReadOnlyList<NodeInfo> nodes, ClusterSettings settings, SmokeExpectation expected)
+    {
+        var zones = expected.Slots.Select(slot => slot.Zone).Distinct().ToList();
+        var problems = new List<string>();
+        foreach (var node in nodes)
+        {
+            if (!Values(node, Attributes).Contains("zone")) problems.Add($"{node.Name}: {Attributes} is not zone");
+            var missing = zones.Except(Values(node, Forced)).ToList();
+            if (missing.Count > 0) problems.Add($"{node.Name}: {Forced} lacks {string.Join(", ", missing)}");
+        }
+        return Of(problems, $"zone, forced over {string.Join(", ", zones)}");
+
+        string[] Values(NodeInfo node, string name) =>
+            (settings.Given(name) ?? node.Settings.GetValueOrDefault(name) ?? "").Split(',', StringSplitOptions.TrimEntries);
+    }
+
+    private static string MakeRoom(string settings) =>
+        "Above the low watermark a node gets no new copies, so a roll cannot recover onto it: delete or move indices, "
+            + $"or raise {settings}, then {Advice.ProvisionInfra}";
+
+    private static string? DiskRemedy(SmokeObservation seen, SmokeExpectation expected)
+    {
+        var nodes = seen.Nodes.Value ?? [];
+        if (nodes.Any(node => node.IsOnAFolder))
+            return "The volumes are folders, and their disk is nearly full: free some space on this machine, "
+                + $"then {Advice.Again}";
+
+        var low = DiskWatermark.Low(seen.Settings.Value);
+        var frozen = nodes.Where(node => Roles.Reported(node.Roles).IsFrozenOnly()).Select(node => node.Name);
+        var full = (seen.Stats.Value ?? []).Where(low.IsReachedOn).Select(node => node.Name).Except(frozen).ToList();
+        var settings = expected.Slots.Where(slot => full.Contains(slot.Name)).Select(slot => slot.VolumeSetting);
+        return settings.Any() ? MakeRoom(Words.List(settings.Distinct())) : null;
+    }
+
+    private static Finding Disk(IReadOnlyList<NodeStats> stats, IReadOnlyList<NodeInfo> nodes, ClusterSettings? settings)
+    {
+        var low = DiskWatermark.Low(settings);
+        var frozen = nodes.Where(node => Roles.Reported(node.Roles).IsFrozenOnly()).Select(node => node.Name).ToList();
+        var known = stats.Where(node => node.DiskUsedPercent is not null && !frozen.Contains(node.Name)).ToList();
+        return known.Count == 0
+            ? Skip("no node reported its disk")
+            : Of(
+                [
+                    .. known.Where(low.IsReachedOn)
+                        .Select(node => $"{node.Name} uses {Percent(node.DiskUsedPercent)} (low watermark {Limit(node)})"),
+                ],
+                $"at most {Percent(known.Max(node => node.DiskUsedPercent))} used");
+
+        string Limit(NodeStats node) => low.FreeBytes is null && low.ShareOn(node) > low.UsedShare
+            ? $"{Percent(100 * low.ShareOn(node))} on a disk of this size"
+            : settings?.Effective(DiskWatermark.LowSetting) ?? "85%";
+    }
+
+    private static string Percent(double? value) => string.Create(CultureInfo.InvariantCulture, $"{value:0.#} %");
+}

@@ -1,0 +1,144 @@
+using System.Globalization;
+using System.Net;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Rollout;
+using Quorum.Smoke;
+using static Quorum.Smoke.Finding;
+using Finding = Quorum.Smoke.Finding;
+
+namespace Quorum.Status.Checks;
+
+/// <summary>The nodes' machines, certificates and snapshots, and what Elasticsearch says of itself.</summary>
+internal static class HostChecks
+{
+    /// <summary>Minimum of Elasticsearch's bootstrap check. The slots have 1048576.</summary>
+    private const int LeastMapCount = 262_144;
+
+    /// <summary>Nodes answer one call nearly at the same time. A larger difference means that a clock is not synchronised.</summary>
+    private static readonly TimeSpan SkewBetweenNodes = TimeSpan.FromSeconds(10);
+
+    /// <summary>Includes the time of a request through RunCommand. AWS refuses signatures that are off by 5 minutes.</summary>
+    private static readonly TimeSpan SkewToUs = TimeSpan.FromMinutes(2);
+
+    private static readonly TimeSpan MinCertificateLeft = TimeSpan.FromDays(30);
+
+    public static SmokeCheck[] All =>
+    [
+        new("memory-locked",
+            "bootstrap.memory_lock needs the ulimit memlock -1:-1 in the task definition (key ulimits)",
+            (seen, _) => seen.Nodes.Judge(MemoryLocked)) { Settles = seen => seen.Nodes.Error is not null },
+        new("max-map-count",
+            "The slot's user data sets vm.max_map_count=1048576 before the ECS agent starts: read journalctl -u quorum-slot on the "
+                + "instance, or replace that one instance while the cluster is green",
+            (seen, _) => seen.Nodes.Judge(MaxMapCount)) { Settles = seen => seen.Nodes.Error is not null },
+        new("clock-skew",
+            "chronyc tracking on the instance that is off (Session Manager): it should follow 169.254.169.123; when all nodes agree, it is "
+                + "this machine's clock",
+            (seen, _) => seen.Stats.Judge(stats => ClockSkew(stats, seen.At))),
+        new("tls-expiry",
+            $"{Advice.Deploy} renews the nodes' certificates in one roll; see {Advice.Docs("expired-certificate")}",
+            (seen, expected) => expected.Tls
+                ? Expiry(seen)
+                : Skip("the cluster is reached by plain HTTP")) { Settles = seen => seen.Certificates.Error is not null },
+        new("snapshot-age",
+            $"{Advice.Snapshot} registers the repository, takes and verifies one now; GET /_slm/policy says why the scheduled one failed",
+            (seen, expected) => seen.Repositories.Judge(repositories => repositories.Count == 0
+                ? Fail("no snapshot repository is registered")
+                : seen.Snapshots.Judge(_ => InTime(SnapshotAge.Of(seen, expected.Snapshots)))))
+        {
+            Settles = seen => seen.Repositories.Error is not null || seen.Snapshots.Error is not null || seen.UnreadRepositories.Count > 0,
+        },
+        new("health-report",
+            "GET /_health_report/<indicator> gives impacts and a diagnosis for each indicator",
+            (seen, _) => seen.HealthReport.Judge(report => Of(
+                [
+                    .. Bad(report).Where(pair => !IsOnlyForNewShards(pair, seen)).OrderBy(pair => pair.Key, StringComparer.Ordinal)
+                        .Select(pair => $"{pair.Key} {pair.Value.Status.ToString().ToLowerInvariant()}: {pair.Value.Symptom}"),
+                ],
+                $"{report.Indicators.Count} indicators, none yellow or red{(Bad(report).Any() ? " but for new shards" : "")}")))
+        {
+            // Only a person can fix a full disk or a failing policy.
+            Settles = seen => seen.HealthReport.Value is not { } report
+                || Bad(report).Any(pair => pair.Key is not ("disk" or "slm" or "ilm" or "repository_integrity")),
+        },
+    ];
+
+    private static Finding MemoryLocked(IReadOnlyList<NodeInfo> nodes)
+    {
+        var asked = nodes.Where(node => node.Settings.GetValueOrDefault("bootstrap.memory_lock") == "true").ToList();
+        return asked.Count == 0
+            ? Skip("bootstrap.memory_lock is not set, because the slots' user data disables swap instead")
+            : Of(
+                [.. asked.Where(node => node.Mlockall != true).Select(node => $"{node.Name} asked for it but its memory is not locked")],
+                $"locked on {asked.Count} nodes");
+    }
+
+    // Elasticsearch does not report the value. But unless transport is bound to loopback only, it refuses to start below its limit.
+    private static Finding MaxMapCount(IReadOnlyList<NodeInfo> nodes)
+    {
+        var unproven = nodes.FirstOrDefault(node =>
+            node.Settings.GetValueOrDefault("discovery.type") == "single-node"
+            || !IPAddress.TryParse(node.Ip, out var ip)
+            || IPAddress.IsLoopback(ip));
+        return unproven is null
+            ? Pass($"at least {LeastMapCount} on every node: Elasticsearch's bootstrap check passed")
+            : Skip($"not visible on {unproven.Name}: it listens on loopback only, where Elasticsearch does not check it");
+    }
+
+    private static Finding ClockSkew(IReadOnlyList<NodeStats> stats, DateTimeOffset now)
+    {
+        var known = stats.Where(node => node.Clock is not null).Select(node => (node.Name, Clock: node.Clock!.Value))
+            .OrderBy(node => node.Clock)
+            .ToList();
+        if (known.Count == 0) return Skip("no node reported its time");
+        var middle = known[known.Count / 2].Clock;
+        var problems = known.Where(node => (node.Clock - middle).Duration() > SkewBetweenNodes)
+            .Select(node => $"{node.Name} is {Off(node.Clock - middle)} the others")
+            .ToList();
+        if ((middle - now).Duration() > SkewToUs) problems.Add($"the nodes are {Off(middle - now)} this machine");
+        var apart = (known[^1].Clock - known[0].Clock).TotalSeconds;
+        return Of(problems, string.Create(CultureInfo.InvariantCulture, $"{known.Count} nodes within {apart:0.#} s"));
+
+        static string Off(TimeSpan by) => $"{by.Duration().TotalSeconds:0} s {(by > TimeSpan.Zero ? "ahead of" : "behind")}";
+    }
+
+    private static Finding Expiry(IReadOnlyList<CertificateInfo> certificates, DateTimeOffset now)
+    {
+        if (certificates.Count == 0) return Fail("no node reported a certificate");
+        return Of(
+            [
+                .. certificates.Where(certificate => certificate.Expiry - now < LeastLeft(certificate))
+                    .Select(certificate =>
+                        $"{certificate.Path} {(certificate.Expiry < now ? "expired" : "expires")} {certificate.Expiry:yyyy-MM-dd}"),
+            ],
+            $"{certificates.Count} certificates, the first expires {certificates.Min(certificate => certificate.Expiry):yyyy-MM-dd}");
+    }
+
+    /// <summary>
+    /// A node does not tell how long the team's own certificate was made for, so only the list of all that ends can
+    /// warn of that one.
+    /// </summary>
+    private static TimeSpan LeastLeft(CertificateInfo certificate) =>
+        certificate.Path.EndsWith("https.crt", StringComparison.Ordinal) ? TimeSpan.Zero : MinCertificateLeft;
+
+    private static Finding InTime(List<SnapshotAge> ages) =>
+        Of([.. ages.Where(age => !age.IsInTime).Select(age => age.Text)], string.Join("; ", ages.Select(age => age.Text)));
+
+    // An indicator is unknown when it has nothing to check, e.g. without a repository.
+    private static IEnumerable<KeyValuePair<string, HealthIndicator>> Bad(HealthReport report) =>
+        report.Indicators.Where(pair => pair.Value.Status is HealthStatus.Yellow or HealthStatus.Red);
+
+    private static bool IsOnlyForNewShards(KeyValuePair<string, HealthIndicator> indicator, SmokeObservation seen) =>
+        indicator is { Key: "shards_availability", Value.Status: HealthStatus.Yellow }
+        && DataChecks.OnlyNewShards(seen.Shards.Value ?? []).Count > 0;
+
+    // A node that cannot be reached fails one-cluster-uuid, and new certificates would not bring it back.
+    private static Finding Expiry(SmokeObservation seen)
+    {
+        var isANodeAway = seen.Roots.Values.Any(root => root.Error is not null);
+        return seen.Certificates.Error is not null && isANodeAway
+            ? Skip("not every node answers")
+            : seen.Certificates.Judge(certificates => Expiry(certificates, seen.At));
+    }
+}

@@ -1,0 +1,118 @@
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Smoke;
+using static Quorum.Smoke.Finding;
+
+namespace Quorum.Status.Checks;
+
+/// <summary>Which nodes are in the cluster, and what they run.</summary>
+internal static class MembershipChecks
+{
+    public static SmokeCheck[] All =>
+    [
+        new("cluster-answers",
+            $"refused or unresolved: use ClusterAccess = ssm outside the VPC, and {Advice.Verify} checks the bastion; a certificate: the "
+                + "nodes do not use the CA in <path>/ca-certificate (restore its earlier version); 401: the password in SSM is wrong "
+                + $"({Advice.RotateSecrets})",
+            (seen, _) => Answers(seen.Roots)),
+        new("one-cluster-uuid",
+            "Start a node that does not answer. Stop one with another UUID: it has formed a cluster of its own. "
+                + "A name that does not resolve is written when its slot's instance boots: wait a minute, and test again. "
+                + $"See {Advice.Docs("slot-will-not-start")}",
+            (seen, _) => OneUuid(seen.Roots)),
+        new("expected-nodes",
+            $"Look at the slot's ECS service events and its log stream, then {Advice.Status}; a node that belongs to no slot must be "
+                + "stopped by hand",
+            (seen, expected) => seen.Nodes.Judge(nodes => ExpectedNodes([.. nodes.Select(node => node.Name)], expected))),
+        new("version",
+            $"{Advice.RollService} continues with the slots that still run another version; never start an older version on a data path "
+                + "that a newer one has opened",
+            (seen, expected) => seen.Nodes.Judge(nodes => Of(
+                [
+                    .. nodes.Where(node => node.Version != expected.Version)
+                        .Select(node => $"{node.Name} runs {node.Version}, expected {expected.Version}"),
+                ],
+                $"all nodes run {expected.Version}"))),
+        new("image-digest",
+            $"{Advice.RollService} brings every slot to the pushed digest; a deployment under way must end first",
+            (_, expected) => Digest(expected)),
+        new("zones",
+            $"node.attr.zone of the task must equal the slot's availability zone: {Advice.ProvisionInfra}, then RollService registers the "
+                + "right task definition",
+            (seen, expected) => seen.Nodes.Judge(nodes => Zones(nodes, expected))),
+    ];
+
+    // Without an answer nothing else can be checked.
+    private static Finding Answers(IReadOnlyDictionary<string, Reading<RootInfo>> roots)
+    {
+        var answers = roots.Values.Count(root => root.Value is not null);
+        return answers > 0 ? Pass($"{answers} of {roots.Count} nodes")
+            : roots.Count == 0 ? Fail("no node is known")
+            : Fail(string.Join("; ", roots.Values.Select(root => root.Error).OfType<string>().Distinct()));
+    }
+
+    // Every node is asked separately, because two clusters with one name give different answers.
+    private static Finding OneUuid(IReadOnlyDictionary<string, Reading<RootInfo>> roots)
+    {
+        if (roots.Count == 0) return Fail("no node was asked");
+        var clusters = roots.Values.Select(root => root.Value).OfType<RootInfo>().Where(root => root.Formed)
+            .GroupBy(root => root.ClusterUuid)
+            .OrderByDescending(cluster => cluster.Count())
+            .ToList();
+        return Of(
+            [
+                .. roots.Where(root => root.Value.Value is null).Select(root => root.Value.IsRefused
+                    ? $"{root.Key} answers 401, as a node does that has not joined"
+                    : $"{root.Key} does not answer: {root.Value.Error}"),
+                .. roots.Where(root => root.Value.Value is { Formed: false }).Select(root => $"{root.Key} has not joined a cluster"),
+                .. clusters.Where(_ => clusters.Count > 1)
+                    .Select(cluster => $"cluster {cluster.Key}: {string.Join(", ", cluster.Select(root => root.Name))}"),
+            ],
+            $"{roots.Count} nodes say {clusters.FirstOrDefault()?.Key}");
+    }
+
+    private static Finding ExpectedNodes(List<string> names, SmokeExpectation expected)
+    {
+        var slots = expected.Slots.Select(slot => slot.Name).ToList();
+        return Of(
+            [
+                .. slots.Except(names).Select(slot => $"{slot} is not in the cluster"),
+                .. names.Except(slots).Select(name => $"{name} is in the cluster but no slot has this name"),
+                .. names.CountBy(name => name).Where(name => name.Value > 1)
+                    .Select(name => $"{name.Key} is in the cluster {name.Value} times"),
+            ],
+            $"{names.Count} of {slots.Count} nodes");
+    }
+
+    private static Finding Digest(SmokeExpectation expected)
+    {
+        if (expected.Tasks is not { } tasks) return Skip("ECS was not asked");
+        var problems = new List<string>();
+        foreach (var slot in expected.Slots)
+        {
+            var running = tasks.Where(task => task.Slot == slot.Name && task.Status == "RUNNING").ToList();
+            if (running.Count != 1) problems.Add($"{slot.Name} has {running.Count} running tasks, expected 1");
+            foreach (var task in running)
+            {
+                if (task.TaskDefinition != task.ServiceRevision)
+                    problems.Add($"{slot.Name} runs {task.TaskDefinition}, its service wants {task.ServiceRevision}");
+                if (expected.ImageDigest is { } digest && task.Digest != digest)
+                    problems.Add($"{slot.Name} runs {task.Digest ?? "an unknown digest"}, expected {digest}");
+                if (task.DeploymentUnderWay) problems.Add($"{slot.Name} has a deployment under way");
+            }
+        }
+        var digests = tasks.Select(task => task.Digest).Distinct().ToList();
+        if (expected.ImageDigest is null && digests.Count > 1) problems.Add($"slots run {digests.Count} different digests");
+        return Of(problems, $"all tasks run {(digests.Count == 1 ? digests[0] : expected.ImageDigest)}");
+    }
+
+    private static Finding Zones(IReadOnlyList<NodeInfo> nodes, SmokeExpectation expected) => Of(
+        [
+            .. from node in nodes
+               from slot in expected.Slots
+               where slot.Name == node.Name && slot.Zone != node.Zone
+               select $"{node.Name} says zone {node.Zone ?? "(none)"}, its slot is in {slot.Zone}",
+            .. expected.Slots.Select(slot => slot.Zone).Except(nodes.Select(node => node.Zone)).Select(zone => $"no node in zone {zone}"),
+        ],
+        string.Join(", ", nodes.CountBy(node => node.Zone ?? "").OrderBy(zone => zone.Key).Select(zone => $"{zone.Key}: {zone.Value}")));
+}

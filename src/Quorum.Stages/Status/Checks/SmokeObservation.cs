@@ -1,0 +1,281 @@
+using System.Net;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Snapshots;
+using Quorum.Snapshots.Choice;
+using ClusterAnswers = Quorum.Rollout.Observing.ClusterAnswers;
+
+namespace Quorum.Smoke;
+
+/// <summary>Everything that the checks need, read once per attempt.</summary>
+public sealed record SmokeObservation
+{
+    /// <summary>Each costs a request.</summary>
+    private const int MostExplained = 30;
+
+    public required DateTimeOffset At { get; init; }
+
+    /// <summary>Each node's answer to <c>GET /</c>, by address.</summary>
+    public required IReadOnlyDictionary<string, Reading<RootInfo>> Roots { get; init; }
+
+    public required Reading<ClusterHealth> Health { get; init; }
+
+    public required Reading<IReadOnlyList<NodeInfo>> Nodes { get; init; }
+
+    public required Reading<IReadOnlyList<NodeStats>> Stats { get; init; }
+
+    public required Reading<string> Master { get; init; }
+
+    public required Reading<Coordination> Coordination { get; init; }
+
+    /// <summary>With defaults.</summary>
+    public required Reading<ClusterSettings> Settings { get; init; }
+
+    public required Reading<IReadOnlyList<ShutdownRecord>> Shutdowns { get; init; }
+
+    public required Reading<IReadOnlyList<ShardCopy>> Shards { get; init; }
+
+    /// <summary>Indices mounted from a snapshot. Asked for only when a shard has no replica; empty when it could not be read.</summary>
+    public IReadOnlySet<string> Mounted { get; init; } = new HashSet<string>();
+
+    public required Reading<IReadOnlyList<PendingTask>> PendingTasks { get; init; }
+
+    public required Reading<HealthReport> HealthReport { get; init; }
+
+    public required Reading<IReadOnlyList<SnapshotRepository>> Repositories { get; init; }
+
+    /// <summary>The recent ones of each repository that the cluster writes to. Most come without their indices.</summary>
+    public required Reading<IReadOnlyList<SnapshotInfo>> Snapshots { get; init; }
+
+    /// <summary>Why a repository's snapshots are missing in <see cref="Snapshots"/>, by its name.</summary>
+    internal IReadOnlyDictionary<string, string> UnreadRepositories { get; init; } = new Dictionary<string, string>();
+
+    /// <summary>Certificates of all nodes that have a private key; empty with plain HTTP.</summary>
+    public required Reading<IReadOnlyList<CertificateInfo>> Certificates { get; init; }
+
+    /// <summary>Subjects of the certificates that a node has without their key, such as the CAs that it trusts; by its address.</summary>
+    internal IReadOnlyDictionary<string, string[]> Trusted { get; init; } = new Dictionary<string, string[]>();
+
+    /// <summary>Zone by node name; empty for a node without one. Another check reports duplicate names.</summary>
+    public IReadOnlyDictionary<string, string> Zones =>
+        (Nodes.Value ?? []).DistinctBy(node => node.Name).ToDictionary(node => node.Name, node => node.Zone ?? "", StringComparer.Ordinal);
+
+    /// <summary>Says nothing about the nodes unless the answers are one cluster's view at one time.</summary>
+    public static async Task<SmokeObservation> ReadAsync(
+        ElasticsearchClient client, bool tls, DateTimeOffset now, CancellationToken cancellation)
+    {
+        for (var tries = 1; ; tries++)
+        {
+            var (seen, answers) = await ReadOnceAsync(client, tls, now, cancellation);
+            // A node that is leaving fails for a moment.
+            if ((seen.Nodes.IsPartial || seen.Stats.IsPartial) && tries < ClusterAnswers.Tries) continue;
+            if (seen.Nodes.Error is not null || answers.Disagreement is not { } why) return seen;
+            if (answers.Master is null || tries == ClusterAnswers.Tries)
+                return seen with { Nodes = new Failed(seen.Master.Error ?? why), Stats = new Failed(seen.Master.Error ?? why) };
+            await client.TurnToAnotherAsync(cancellation);
+        }
+    }
+
+    /// <summary>Only what each node says of itself, within a short time.</summary>
+    internal static async Task<SmokeObservation> WithoutMasterAsync(
+        ElasticsearchClient client, string why, DateTimeOffset now, CancellationToken cancellation)
+    {
+        using var timeout = new CancellationTokenSource(client.ShortTime, client.Clock.Timers());
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation, timeout.Token);
+        var roots = await Task.WhenAll(client.Nodes.Select(async node => KeyValuePair.Create(node.Authority, await RootAsync(node))));
+        var unread = new Failed(why);
+        return new()
+        {
+            At = now,
+            Roots = roots.ToDictionary(),
+            Health = unread,
+            Nodes = unread,
+            Stats = unread,
+            Master = unread,
+            Coordination = unread,
+            Settings = unread,
+            Shutdowns = unread,
+            Shards = unread,
+            PendingTasks = unread,
+            HealthReport = unread,
+            Repositories = unread,
+            Snapshots = unread,
+            Certificates = unread,
+        };
+
+        async Task<Reading<RootInfo>> RootAsync(Uri node)
+        {
+            try
+            {
+                return await OfOneNodeAsync<RootInfo>(client.Only(node).RootAsync(limit.Token)!);
+            }
+            catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
+            {
+                return new Failed("it does not answer in time");
+            }
+        }
+    }
+
+    private static async Task<(SmokeObservation Seen, ClusterAnswers Answers)> ReadOnceAsync(
+        ElasticsearchClient client, bool tls, DateTimeOffset now, CancellationToken cancellation)
+    {
+        List<int> counts = [];
+        // All at once: through the bastion each takes a second or two.
+        var roots = client.Nodes.Select(async node =>
+            (node.Authority, Root: await OfOneNodeAsync(client.Only(node).RootAsync(cancellation)!)));
+        var asked = Task.WhenAll(roots);
+        var health = TryAsync(client.HealthAsync(cancellation)!);
+        var nodes = TryAsync(NodesAsync()!);
+        var stats = TryAsync(client.StatsAsync(cancellation)!);
+        var master = TryAsync(client.MasterAsync(cancellation));
+        var coordination = TryAsync(client.CoordinationAsync(cancellation)!);
+        var settings = TryAsync(client.SettingsAsync(cancellation)!);
+        var shutdowns = TryAsync(client.ShutdownsAsync(cancellation));
+        var shards = TryAsync(ShardsAsync(client, cancellation)!);
+        var pending = TryAsync(client.OldestPendingTaskAsync(cancellation)!);
+        var report = TryAsync(client.HealthReportAsync(cancellation));
+        var repositories = TryAsync(client.RepositoriesAsync(cancellation)!);
+        var unread = new Dictionary<string, string>();
+        var snapshots = TryAsync(SnapshotsAsync(client, unread, cancellation)!);
+        var trusted = new Dictionary<string, string[]>();
+        var certificates = OfOneNodeAsync(CertificatesAsync(client, tls, trusted, cancellation));
+        var seen = new SmokeObservation
+        {
+            At = now,
+            Roots = (await asked).ToDictionary(each => each.Authority, each => each.Root, StringComparer.Ordinal),
+            Health = await health,
+            Nodes = await nodes,
+            Stats = await stats,
+            Master = await master,
+            Coordination = await coordination,
+            Settings = await settings,
+            Shutdowns = await shutdowns,
+            Shards = await shards,
+            Mounted = await MountedAsync(client, (await shards).Value ?? [], cancellation),
+            PendingTasks = await pending,
+            HealthReport = await report,
+            Repositories = await repositories,
+            Snapshots = await snapshots,
+            UnreadRepositories = unread,
+            Certificates = await certificates,
+            Trusted = trusted,
+        };
+        if (seen.Health.Value is { } counted) counts.Add(counted.NumberOfNodes);
+        string[] names = [.. (seen.Nodes.Value ?? []).Select(node => node.Name)];
+        return (seen, new([seen.Coordination.Value?.ClusterUuid, client.MembersCluster], seen.Master.Value, names, counts));
+
+        async Task<IReadOnlyList<NodeInfo>> NodesAsync()
+        {
+            var list = await client.NodeListAsync(cancellation);
+            counts.Add(list.Total);
+            return list.Nodes;
+        }
+    }
+
+    /// <summary>One node's 401 is a finding about that node. A wrong password ends the calls that go to the cluster.</summary>
+    private static async Task<Reading<T>> OfOneNodeAsync<T>(Task<T?> read) where T : class
+    {
+        try
+        {
+            return await TryAsync(read);
+        }
+        catch (ElasticsearchException refusal)
+        {
+            return new(null, refusal.Message) { IsRefused = true };
+        }
+    }
+
+    private static async Task<Reading<T>> TryAsync<T>(Task<T?> read) where T : class
+    {
+        try
+        {
+            return new(await read, NotRead: "this Elasticsearch does not have the feature");
+        }
+        // A wrong password is no finding about the cluster.
+        catch (ElasticsearchException e) when (e.Status != HttpStatusCode.Unauthorized)
+        {
+            return new(null, e.Message) { IsPartial = e.Type == ElasticsearchException.TypePartial };
+        }
+    }
+
+    /// <summary>
+    /// Marks the new replicas that only wait for other copies to move. The listing calls them unassigned, as it does a
+    /// replica that fits on no node, so Elasticsearch is asked why.
+    /// </summary>
+    private static async Task<IReadOnlyList<ShardCopy>> ShardsAsync(ElasticsearchClient client, CancellationToken cancellation)
+    {
+        var copies = await client.ShardsAsync(cancellation);
+        var waiting = copies.Where(copy => copy is { Primary: false, State: ShardState.Unassigned, IsNew: true });
+        var queued = new HashSet<string>();
+        foreach (var copy in waiting.DistinctBy(copy => copy.ShardName))
+        {
+            // When the first all wait in the queue, so do the rest. A replica that fits nowhere shows once the queue is shorter.
+            if (queued.Count < MostExplained && !await IsQueuedAsync(client, copy, cancellation)) break;
+
+            queued.Add(copy.ShardName);
+        }
+
+        return queued.Count == 0 ? copies : [.. copies.Select(copy => copy with { IsQueued = queued.Contains(copy.ShardName) })];
+    }
+
+    private static async Task<bool> IsQueuedAsync(ElasticsearchClient client, ShardCopy replica, CancellationToken cancellation)
+    {
+        try
+        {
+            return await client.IsReplicaThrottledAsync(replica.Index, replica.Shard, cancellation);
+        }
+        catch (ElasticsearchException)
+        {
+            // The index may have been deleted meanwhile. The checks then look again.
+            return false;
+        }
+    }
+
+    private static async Task<HashSet<string>> MountedAsync(
+        ElasticsearchClient client, IReadOnlyList<ShardCopy> copies, CancellationToken cancellation)
+    {
+        if (copies.CountBy(copy => copy.ShardName).All(shard => shard.Value > 1)) return [];
+        var indices = await TryAsync(client.IndexSettingsAsync(cancellation)!);
+        return [.. (indices.Value ?? []).Where(index => index.IsMounted).Select(index => index.Name)];
+    }
+
+    /// <param name="unread">Gets what <see cref="UnreadRepositories"/> tells.</param>
+    private static async Task<IReadOnlyList<SnapshotInfo>> SnapshotsAsync(
+        ElasticsearchClient client, Dictionary<string, string> unread, CancellationToken cancellation)
+    {
+        // Requests that begin together share one RunCommand on the bastion. So Quorum's repository is listed before it is known to exist.
+        var ofQuorums = RecentAsync(RepositoryGoal.DefaultName);
+        var all = new List<SnapshotInfo>();
+
+        // A repository that is only read is another cluster's.
+        var repositories = await client.RepositoriesAsync(cancellation);
+        foreach (var repository in repositories.Where(each => each.Settings.GetValueOrDefault("readonly") != "true"))
+        {
+            var recent = await (repository.Name == RepositoryGoal.DefaultName ? ofQuorums : RecentAsync(repository.Name));
+            all.AddRange(recent.Value ?? []);
+            if (recent.Error is { } why) unread[repository.Name] = why;
+        }
+
+        return all;
+
+        Task<Reading<List<SnapshotInfo>>> RecentAsync(string name) => TryAsync(WholeSnapshots.ReadRecentAsync(client, name, cancellation)!);
+    }
+
+    /// <param name="trusted">Gets what <see cref="Trusted"/> tells.</param>
+    private static async Task<IReadOnlyList<CertificateInfo>?> CertificatesAsync(
+        ElasticsearchClient client, bool tls, Dictionary<string, string[]> trusted, CancellationToken cancellation)
+    {
+        if (!tls) return [];
+        var all = new List<CertificateInfo>();
+        foreach (var (node, read) in client.Nodes.Select(node => (node, client.Only(node).CertificatesAsync(cancellation))).ToList())
+        {
+            if (await read is not { } certificates) return null;
+            trusted[node.Authority] = [.. certificates.Where(each => !each.HasPrivateKey).Select(each => each.SubjectDn)];
+            all.AddRange(
+                from certificate in certificates
+                where certificate.HasPrivateKey
+                select certificate with { Path = $"{node.Authority} {certificate.Path}" });
+        }
+        return all;
+    }
+}

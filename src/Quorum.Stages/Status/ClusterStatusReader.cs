@@ -1,0 +1,323 @@
+using System.Net;
+using Quorum.Capacity;
+using Quorum.Clients.Aws;
+using Quorum.Cluster.Slots;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Input.Settings;
+using Quorum.Kibana;
+using Quorum.Pipeline;
+using Quorum.Provisioning;
+using Quorum.Rollout;
+using Quorum.Rollout.Rules;
+using Quorum.Running;
+using Quorum.Secrets;
+using Quorum.Smoke;
+
+namespace Quorum.Status;
+
+/// <summary>
+/// Reads the cluster's state, the state it should have, and the alarms that fire. It asks as the read-only user.
+/// </summary>
+internal sealed class ClusterStatusReader(StageContext context, ProvisionedCluster cluster)
+{
+    /// <summary>A slot's first metrics take this long to reach its alarms.</summary>
+    private static readonly TimeSpan FirstMetrics = TimeSpan.FromMinutes(15);
+
+    /// <summary>Reads the present state of every zone and slot. It changes nothing.</summary>
+    /// <param name="holdsLock">True when the change that is under way is the caller's own.</param>
+    /// <param name="room">Reads the disk forecast. Pass null for no forecast.</param>
+    public async Task<ClusterStatus> ReadAsync(
+        CancellationToken cancellation, bool holdsLock = false, RoomReader? room = null)
+    {
+        var alarms = AlarmsAsync(cancellation);
+        var reading = TasksOrWhyNotAsync(cancellation);
+        var (client, expected) = await ExpectationAsync(digest: null, TasksOf(reading), cancellation);
+        var whyEcsIsUnread = (await reading).WhyNot;
+        var seen = await ObserveAsync(client, expected, cancellation);
+        var (lastRoll, isUnderWay) = await cluster.Site.LastRollAsync(cancellation);
+
+        var unfinished = new ShapeChange(context, cluster).Unfinished(ChangingRoles(seen));
+        IReadOnlyList<string> reshaping = unfinished is null ? [] : [unfinished];
+        var status = ClusterStatus.From(seen, expected, lastRoll) with
+        {
+            Alarms = [.. (await alarms).Where(alarm => !IsAboutFreshNode(alarm, seen))],
+            IsBeingChanged = isUnderWay,
+            Reshaping = reshaping,
+            KeptVolumes = await KeptVolumesAsync(cancellation),
+            Kibana = cluster.Kibana is { } kibana && whyEcsIsUnread is null ? await kibana.StatusAsync(cancellation) : null,
+        };
+        if (whyEcsIsUnread is not null) status = status with { Errors = [.. status.Errors, $"the tasks: {whyEcsIsUnread}"] };
+
+        if (!holdsLock) status = await WithWorksAsync(status, cancellation);
+
+        var isRollUnfinished = status.UnderWay.Any(ProblemList.IsRolling);
+        var reader = new SymptomReader(context, cluster, client) { IsWorkUnfinished = isRollUnfinished, WhyEcsIsUnread = whyEcsIsUnread };
+        var symptoms = await reader.ReadAsync(seen, expected, cancellation);
+        symptoms = symptoms with
+        {
+            IsBeingChanged = isUnderWay && !holdsLock,
+            Unfinished = [.. symptoms.Unfinished, .. status.Reshaping],
+        };
+
+        var problems = ProblemList.Of(symptoms, status.UnderWay);
+        status = status with { Problem = problems.ElementAtOrDefault(0), OtherProblems = [.. problems.Skip(1)] };
+
+        // A problem has one remedy, and a forecast's advice would compete with it.
+        if (room is null || status.Problem is not null) return status;
+
+        return status with { Room = await room.ReadAsync(seen.Stats.Value ?? [], seen.Settings.Value, cancellation) };
+
+        static async Task<IReadOnlyList<RunningTask>?> TasksOf(Task<(IReadOnlyList<RunningTask>? Tasks, string? WhyNot)> read) =>
+            (await read).Tasks;
+    }
+
+    /// <summary>
+    /// After a failed run, returns a problem that neither waiting nor another run cures. Returns null when none is
+    /// known.
+    /// </summary>
+    public async Task<DiagnosedProblem?> LastingProblemAsync(CancellationToken cancellation)
+    {
+        try
+        {
+            var status = await ReadAsync(cancellation, holdsLock: true);
+            return status.Problem is { IsLasting: true } ? status.Problem : null;
+        }
+        catch (Exception) when (!cancellation.IsCancellationRequested)
+        {
+            // The run reports its own failure instead.
+            return null;
+        }
+    }
+
+    /// <summary>
+    /// Refuses slots that a roll would restart and then wait for in vain. The logs are read first, so a healthy cluster
+    /// gets no request.
+    /// </summary>
+    /// <exception cref="StageException">A node is on another cluster's data, or the quorum is lost.</exception>
+    public async Task RequireOwnDataAsync(CancellationToken cancellation)
+    {
+        var anyFindsNoMaster = await AwsFailures.OrElse(_ => false, () => AnyFindsNoMasterAsync(cancellation));
+        if (!anyFindsNoMaster) return;
+
+        var problem = await LastingProblemAsync(cancellation);
+        if (problem is { Name: "other-cluster" or "earlier-cluster" or "quorum-lost" })
+            throw new StageException($"No slot was touched, because {problem}.", problem.Remedy)
+            {
+                IsHeldBySlot = problem.Name == "other-cluster",
+            };
+    }
+
+    /// <summary>
+    /// Requires the security index. Without it no user can be checked or created, and a roll would wait in vain for a
+    /// green cluster.
+    /// </summary>
+    /// <exception cref="StageException">The security index is lost.</exception>
+    public async Task RequireSecurityIndexAsync(CancellationToken cancellation)
+    {
+        if (!await cluster.HasFormedAsync(cancellation) || !await IsRedAsync(cancellation)) return;
+
+        var problem = await LastingProblemAsync(cancellation);
+        if (problem is { Name: Diagnosis.SecurityIsLost })
+            throw new StageException($"No slot was touched, because {problem}.", problem.Remedy);
+    }
+
+    /// <summary>Returns the alarms that fire. When they cannot be read, it returns one line that says why.</summary>
+    public Task<IReadOnlyList<string>> AlarmsAsync(CancellationToken cancellation) =>
+        AwsFailures.OrElse<IReadOnlyList<string>>(
+            unread => [$"not known: {unread.Message}"],
+            () => FiringAlarms.ReadAsync(context.Settings, cancellation));
+
+    /// <summary>
+    /// Forecasts how long the disks of each tier last. The list is empty when the nodes do not answer.
+    /// </summary>
+    public async Task<IReadOnlyList<TierRoom>> RoomAsync(CancellationToken cancellation)
+    {
+        try
+        {
+            var client = await cluster.ClientAsync(ClusterUse.Smoke, cancellation);
+            var stats = client.StatsAsync(cancellation);
+            var settings = client.SettingsAsync(cancellation);
+
+            var reader = new RoomReader(context.Settings, context.Clock, cluster.Infra);
+            return await reader.ReadAsync(await stats, await settings, cancellation);
+        }
+        catch (ElasticsearchException)
+        {
+            return [];
+        }
+    }
+
+    /// <summary>
+    /// Reads the status for a report's picture. Returns null when the cluster has not formed yet or cannot be read.
+    /// </summary>
+    public async Task<ClusterStatus?> ReadOrNullAsync(CancellationToken cancellation)
+    {
+        try
+        {
+            return await cluster.HasFormedAsync(cancellation) ? await ReadAsync(cancellation) : null;
+        }
+        catch (Exception) when (!cancellation.IsCancellationRequested)
+        {
+            // Any failure is ignored, because nothing depends on the picture.
+            return null;
+        }
+    }
+
+    /// <param name="digest">The digest of the image that must run, or null when any image may run.</param>
+    /// <returns>A read-only client, and what the cluster should look like.</returns>
+    public Task<(ElasticsearchClient Client, SmokeExpectation Expected)> ExpectationAsync(string? digest, CancellationToken cancellation) =>
+        ExpectationAsync(digest, TasksAsync(cancellation), cancellation);
+
+    private async Task<IReadOnlyList<RunningTask>?> TasksAsync(CancellationToken cancellation)
+    {
+        var slots = cluster.Infra.Slots.Select(slot => slot.Name);
+        return await RunningTasks.ReadAsync(context.Aws.Ecs, context.Settings.EcsClusterName, slots, cancellation);
+    }
+
+    /// <summary>The nodes go on while ECS is down, so their health can still be shown.</summary>
+    private async Task<(IReadOnlyList<RunningTask>? Tasks, string? WhyNot)> TasksOrWhyNotAsync(CancellationToken cancellation)
+    {
+        try
+        {
+            return (await TasksAsync(cancellation), null);
+        }
+        catch (TransientPortException down)
+        {
+            return (null, down.Message);
+        }
+    }
+
+    private async Task<(ElasticsearchClient Client, SmokeExpectation Expected)> ExpectationAsync(
+        string? digest, Task<IReadOnlyList<RunningTask>?> tasks, CancellationToken cancellation)
+    {
+        var login = await cluster.LoginAsync(ClusterUse.Smoke, cancellation);
+        var nodes = cluster.NodesAsync(cancellation);
+        var formedAt = await cluster.Site.Store.BootstrappedAtAsync(cancellation);
+
+        var expected = new SmokeExpectation(
+            cluster.Infra.ClusterName,
+            context.Settings.ElasticsearchVersion,
+            [.. cluster.Infra.Slots.Select(Expected)],
+            Tls: login is not null,
+            digest,
+            await tasks,
+            formedAt)
+        {
+            AcceptsZeroReplicas = context.Settings.SkipRules.Contains(CopyRules.ZeroReplicasName),
+            Snapshots = cluster.Infra.SnapshotPlan,
+        };
+        return (cluster.Connect(login, await nodes), expected);
+
+        ExpectedSlot Expected(SlotOutputs slot) => new(slot.Name, slot.Zone, slot.MasterEligible)
+        {
+            VolumeSetting = GroupDefault.VolumeSettingOf(context.Settings.Infra, slot.Group),
+        };
+    }
+
+    /// <summary>Adds the record of what is under way. One that cannot be read is listed among the errors.</summary>
+    private Task<ClusterStatus> WithWorksAsync(ClusterStatus status, CancellationToken cancellation)
+    {
+        return AwsFailures.OrElse(unread => Without(unread.Message), async () =>
+        {
+            var works = await context.UnderWay.ReadAsync(cancellation);
+            if (works is null) return Without($"{context.UnderWay.Parameter} is damaged");
+
+            return status with { UnderWay = works };
+        });
+
+        ClusterStatus Without(string why) =>
+            status with { Errors = [.. status.Errors, $"the record of what is under way: {why}"] };
+    }
+
+    /// <summary>Returns the slots that still report other roles than the stack gives them, with those roles.</summary>
+    private IEnumerable<(string Name, SlotRoles? Roles)> ChangingRoles(SmokeObservation seen) =>
+        from node in seen.Nodes.Value ?? []
+        join slot in cluster.Infra.Slots on node.Name equals slot.Name
+        where !slot.Leaving && RoleChanges.Differ(Roles.Reported(node.Roles), Roles.Parse(slot.Roles))
+        select (slot.Name, (SlotRoles?)Roles.Reported(node.Roles));
+
+    private static bool IsAboutFreshNode(string alarm, SmokeObservation seen)
+    {
+        var freshNodes = (seen.Stats.Value ?? []).Where(node => node.Uptime < FirstMetrics);
+        return freshNodes.Any(node => alarm.StartsWith($"{node.Name} is silent", StringComparison.Ordinal));
+    }
+
+    /// <summary>
+    /// Observes the cluster. Without a master it asks only the nodes themselves, because any other call would wait for
+    /// a master.
+    /// </summary>
+    private async Task<SmokeObservation> ObserveAsync(
+        ElasticsearchClient client, SmokeExpectation expected, CancellationToken cancellation)
+    {
+        string? away;
+        try
+        {
+            away = await client.WhyAwayAsync(cancellation);
+
+            // One slow answer is not enough to call a cluster unavailable.
+            if (away is not null) away = await client.WhyAwayAsync(cancellation);
+        }
+        catch (ElasticsearchException refusal) when (refusal.Status == HttpStatusCode.Unauthorized)
+        {
+            if (MostMastersRun(expected) && !await AnyFindsNoMasterAsync(cancellation)) throw;
+
+            away = "there is no elected master, and a node without one accepts no login";
+        }
+
+        return away is null
+            ? await SmokeObservation.ReadAsync(client, expected.Tls, context.Clock.Now, cancellation)
+            : await SmokeObservation.WithoutMasterAsync(client, away, context.Clock.Now, cancellation);
+    }
+
+    private static bool MostMastersRun(SmokeExpectation expected)
+    {
+        var running = (expected.Tasks ?? [])
+            .Where(task => task.Status == "RUNNING")
+            .Select(task => task.Slot)
+            .ToHashSet();
+        var masters = expected.Slots.Where(slot => slot.MasterEligible).ToList();
+        return masters.Count(slot => running.Contains(slot.Name)) * 2 > masters.Count;
+    }
+
+    private async Task<bool> IsRedAsync(CancellationToken cancellation)
+    {
+        try
+        {
+            var client = await cluster.ClientAsync(ClusterUse.Deploy, cancellation);
+            return (await client.HealthAsync(cancellation)).Status == HealthStatus.Red;
+        }
+        catch (ElasticsearchException)
+        {
+            // What to do with a cluster that does not answer is the roll's decision.
+            return false;
+        }
+    }
+
+    private async Task<bool> AnyFindsNoMasterAsync(CancellationToken cancellation)
+    {
+        var goal = cluster.PresentGoal;
+        var services = (await cluster.Site.Ecs.ReadAsync(goal, cancellation)).Slots;
+        var troubles = await Task.WhenAll(goal.Slots.Select((slot, index) =>
+            SymptomReader.TroubleAsync(context, cluster.Infra, slot.Name, services[index], cancellation)));
+        return troubles.Any(trouble => trouble.FindsNoMaster);
+    }
+
+    /// <summary>
+    /// Returns the kept volumes of removed slots. It also asks EC2, which knows the volumes that the stack has
+    /// forgotten since a Destroy.
+    /// </summary>
+    private async Task<IReadOnlyList<string>> KeptVolumesAsync(CancellationToken cancellation)
+    {
+        var found = await AwsFailures.OrElse(_ => [], () => context.Aws.Ec2.SlotVolumesAsync(cluster.Infra.ClusterName, cancellation));
+
+        var tagged = found
+            .Select(volume => volume.Tags.Value(TaggedInstances.SlotTag))
+            .OfType<string>();
+        var slots = cluster.Infra.KeptVolumes
+            .Select(slot => slot.Name)
+            .Union(tagged)
+            .Except(cluster.Infra.Slots.Select(slot => slot.Name));
+        return [.. slots.Select(DriftGuard.VolumeOf)];
+    }
+}

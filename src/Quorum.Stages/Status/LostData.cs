@@ -1,0 +1,52 @@
+using Quorum.Foundation;
+using Quorum.Running;
+
+namespace Quorum.Status;
+
+/// <summary>The part of the <see cref="Diagnosis"/> about shards that no node has, and about their restore.</summary>
+internal static class LostData
+{
+    public const string MendIsUnfinished = "restore-unfinished";
+
+    private const int Shown = 8;
+
+    public static DiagnosedProblem? UnfinishedMend(Symptoms seen)
+    {
+        if (seen.Mending is []) return null;
+
+        var what = $"the restore of {Words.List(seen.Mending, Shown)} is not finished";
+        var why = "its run has ended early; until it is finished, documents may be missing and writes may be refused";
+        var isLasting = seen.Unassigned.Any(index => index.IsLost);
+        return new(MendIsUnfinished, what, why, RestoreOf(seen.Mending), "red") { IsLasting = isLasting };
+    }
+
+    public static DiagnosedProblem? ShardsLost(Symptoms seen)
+    {
+        // A lost security index is a problem of its own, and comes back only as a feature.
+        var lost = seen.Unassigned.Where(index => index is { IsLost: true, IsSecurityIndex: false }).ToList();
+        if (lost.Count == 0) return null;
+
+        var youngest = seen.Slots.FirstOrDefault(slot => slot.IsYoungest);
+        var suspect = youngest is null ? "" : $"; {youngest.Name} started last, perhaps on an empty volume";
+        var outdated = lost.SelectMany(index => index.Outdated).ToList();
+        var copies = outdated.Count == 0 ? "a copy" : $"a current copy ({Words.List(outdated, Shown)})";
+
+        var what = $"{Words.List(lost.SelectMany(index => index.Shards), Shown)} lost";
+        var why = $"every slot is in the cluster, and none has {copies}{suspect}";
+        return new("shards-lost", what, why, NextStep(lost), "red") { IsLasting = true };
+    }
+
+    /// <summary>The users' indices come first. The next diagnosis finds the features that are still missing.</summary>
+    private static Remedy NextStep(List<UnassignedShards> lost)
+    {
+        const string lookFirst = "attach the slot's volume if it is only detached; if it is gone";
+        var indices = lost.Where(index => index.Feature is null).Select(index => index.Index).ToList();
+        if (indices.Count > 0) return $"{lookFirst}, see what a restore would lose: {RestoreOf(indices)}";
+
+        var features = string.Join('+', lost.Select(index => index.Feature).Distinct());
+        return $"{lookFirst}: {Advice.To("RestoreData").With("--restore-features", features)}";
+    }
+
+    private static Advice RestoreOf(IEnumerable<string> indices) =>
+        Advice.To("RestoreData").With("--restore-indices", string.Join('+', indices));
+}

@@ -1,0 +1,117 @@
+using System.Text;
+using Amazon.EC2;
+using Amazon.EC2.Model;
+using Quorum.Clients.Aws;
+using Quorum.Pipeline;
+using Quorum.Provisioning;
+using Quorum.Roll;
+using static Quorum.Clients.Aws.TaggedInstances;
+
+namespace Quorum.Status;
+
+/// <summary>Reads what lies below the tasks of slots that have no connected agent. A healthy cluster costs no call.</summary>
+internal sealed class MachineReader(StageContext context, CancellationToken cancellation)
+{
+    private const string Impaired = "impaired";
+
+    private IAmazonEC2 Ec2 => context.Aws.Ec2;
+
+    /// <returns>The machines by their slots' names. It is empty when EC2 or ECS cannot be read.</returns>
+    public Task<Dictionary<string, SlotMachine>> ReadAsync(IReadOnlyList<SlotOutputs> slots) => AwsFailures.OrElse(_ => [], async () =>
+    {
+        if (slots.Count == 0) return [];
+
+        var cluster = context.Settings.ClusterName;
+        List<string> alive = ["pending", "running"];
+        var instances = await CallAsync("DescribeInstances", () => Ec2.TaggedAsync(cluster, SlotTag, [], alive, cancellation));
+        var volumes = await Ec2.SlotVolumesAsync(cluster, cancellation);
+        var registered = (await context.EcsCluster.InstancesAsync(cancellation)).Select(instance => instance.Ec2InstanceId).ToHashSet();
+
+        var machines = await SideBySide.ReadAsync(slots, MachineAsync, cancellation);
+        return slots.Select(slot => slot.Name).Zip(machines).ToDictionary();
+
+        async Task<SlotMachine> MachineAsync(SlotOutputs slot)
+        {
+            var instance = instances.Where(each => each.Tags.Value(SlotTag) == slot.Name).MaxBy(each => each.LaunchTime);
+            var own = volumes.Where(volume => volume.Tags.Value(SlotTag) == slot.Name).OrderBy(volume => volume.CreateTime).ToList();
+            if (instance is null) return new() { Missing = await MissingAsync(slot), AlsoLacksVolume = own is [] };
+
+            return new()
+            {
+                Instance = instance.InstanceId,
+                Age = AgeOf(instance.LaunchTime),
+                BootTime = RollPolicies.For(context.Settings).InstanceBudget,
+                IsImpaired = await IsImpairedAsync(instance),
+                Volumes = await SideBySide.ReadAsync(own, VolumeAsync, cancellation),
+                BootFailure = await BootFailureAsync(instance),
+                IsRegistered = registered.Contains(instance.InstanceId),
+            };
+        }
+    });
+
+    /// <summary>A node whose volume fails leaves the cluster, while its agent stays connected.</summary>
+    /// <returns>Null unless EBS calls the slot's volume impaired.</returns>
+    public Task<SlotMachine?> OnAnImpairedVolumeAsync(SlotOutputs slot) => AwsFailures.OrElse<SlotMachine?>(_ => null, async () =>
+    {
+        var volumes = await Ec2.SlotVolumesAsync(context.Settings.ClusterName, cancellation);
+        if (volumes.FindAll(volume => volume.Tags.Value(SlotTag) == slot.Name) is not [var own] || !await IsImpairedAsync(own)) return null;
+
+        return new() { Volumes = [new(own.VolumeId, AgeOf(own.CreateTime), IsImpaired: true)] };
+    });
+
+    /// <summary>Returns the reason in the start-up script's last line. It is null when that line tells of no failure.</summary>
+    internal static string? BootFailureIn(string console)
+    {
+        const string start = "quorum-slot: ";
+        var last = console.Split('\n').LastOrDefault(line => line.Contains(start, StringComparison.Ordinal))?.TrimEnd();
+        if (last?.EndsWith(SlotMachine.BootFailed, StringComparison.Ordinal) != true) return null;
+
+        // The slot's name stands between the start and the reason.
+        var words = last[(last.LastIndexOf(start, StringComparison.Ordinal) + start.Length)..^SlotMachine.BootFailed.Length];
+        return string.Concat(words.Split(": ", 2)[^1].Where(ch => !char.IsControl(ch)));
+    }
+
+    private async Task<MissingInstance> MissingAsync(SlotOutputs slot)
+    {
+        using var autoScaling = context.Aws.Signed(ScalingActivities.Service);
+        return await MissingInstance.ReadAsync(autoScaling, slot.Name, slot.AutoScalingGroup, cancellation);
+    }
+
+    private async Task<SlotVolume> VolumeAsync(Volume volume)
+    {
+        var holder = volume.Attachments?.Find(attachment => attachment.State?.Value != "detached")?.InstanceId;
+        var isRunning = holder is not null && await OptionalAsync("DescribeInstances", async () =>
+        {
+            var found = await Ec2.DescribeInstancesAsync(new DescribeInstancesRequest { InstanceIds = [holder] }, cancellation);
+            return found.Reservations?.SelectMany(each => each.Instances).Any(instance => instance.State.Name.Value == "running") == true;
+        });
+        return new(volume.VolumeId, AgeOf(volume.CreateTime), holder, isRunning, await IsImpairedAsync(volume));
+    }
+
+    private Task<bool> IsImpairedAsync(Volume volume) => OptionalAsync("DescribeVolumeStatus", async () =>
+    {
+        var answer = await Ec2.DescribeVolumeStatusAsync(new() { VolumeIds = [volume.VolumeId] }, cancellation);
+        return answer.VolumeStatuses?.Exists(each => each.VolumeStatus?.Status?.Value == Impaired) == true;
+    });
+
+    private Task<bool> IsImpairedAsync(Instance instance) => OptionalAsync("DescribeInstanceStatus", async () =>
+    {
+        var answer = await Ec2.DescribeInstanceStatusAsync(new() { InstanceIds = [instance.InstanceId] }, cancellation);
+        var checks = (answer.InstanceStatuses ?? []).SelectMany(each => new[] { each.Status, each.SystemStatus });
+        return checks.Any(check => check?.Status?.Value == Impaired);
+    });
+
+    private Task<string?> BootFailureAsync(Instance instance) => OptionalAsync("GetConsoleOutput", async () =>
+    {
+        var answer = await Ec2.GetConsoleOutputAsync(new() { InstanceId = instance.InstanceId, Latest = true }, cancellation);
+        return BootFailureIn(Encoding.UTF8.GetString(Convert.FromBase64String(answer.Output ?? "")));
+    });
+
+    private TimeSpan AgeOf(DateTime? since) => since is { } time ? context.Clock.Now - time.ToUniversalTime() : TimeSpan.Zero;
+
+    private Task<T> CallAsync<T>(string operation, Func<Task<T>> call) => AwsFailures.Classify($"ec2:{operation}", call, cancellation);
+
+    /// <summary>The role of an earlier release may not ask this.</summary>
+    private Task<T?> OptionalAsync<T>(string operation, Func<Task<T?>> call) =>
+        AwsFailures.OrElse<T?>(_ => default, () => CallAsync(operation, call));
+}

@@ -1,0 +1,140 @@
+using Quorum.Clients.Aws;
+using Quorum.Cluster.Slots;
+using Quorum.Foundation;
+using Quorum.Images;
+using Quorum.Pipeline;
+using Quorum.Roll;
+using Quorum.Rollout;
+using Quorum.Rollout.Reshaping;
+using Quorum.Secrets;
+using Quorum.Stack.Graph;
+
+namespace Quorum.Status;
+
+/// <summary>
+/// Compares a cluster with the slots that the settings declare, before or after ProvisionInfra. It only reads.
+/// </summary>
+internal sealed class ShapeChange(StageContext context, ProvisionedCluster cluster)
+{
+    public static Remedy FinishIt =>
+        $"{Advice.Deploy} finishes the change; to undo it, first declare the slots as they were";
+
+    public const string Unfit = "Nothing was changed, because the cluster cannot take this shape";
+
+    private const string Unread = "The cluster's state could not be read";
+    private const string Rights = "ecs:Describe*, ecs:List*, ssm:GetParameter";
+    private const long GiB = 1L << 30;
+
+    /// <summary>
+    /// Returns the shape that leads to the declared slots. Slots that have no subnet to stay in are not drained:
+    /// <see cref="SlotGuard"/> decides about them.
+    /// </summary>
+    public Shape To(Goal declared)
+    {
+        var goal = DeclaredAttributes.Add(declared, context.Settings);
+        var zones = new ZoneExchange(context.Settings.Infra, cluster.Infra.Network).Zones
+            .Union(cluster.Infra.Slots.Where(slot => slot.Leaving).Select(slot => slot.Zone));
+        var leaving = cluster.PresentGoal.Slots.Where(slot => declared.IndexOf(slot.Name) < 0 && zones.Contains(slot.Zone));
+
+        var declaredSizes = context.Settings.Infra.Slots.Select(slot => (slot.Name, Bytes: slot.VolumeSize * GiB));
+        var presentSizes = cluster.Infra.Slots.Select(slot => (slot.Name, Bytes: slot.VolumeSize * GiB));
+        var sizes = declaredSizes.UnionBy(presentSizes, slot => slot.Name).ToDictionary();
+        return new(goal, leaving, sizes);
+    }
+
+    /// <returns>
+    /// The steps, and why they cannot be taken. A cluster that does not answer is not refused, because a deployment
+    /// waits for it.
+    /// </returns>
+    public Task<(IReadOnlyList<ReshapeStep> Steps, StageException? Refusal)> PlanAsync(
+        CancellationToken cancellation) =>
+        AwsFailures.Explain(Unread, Rights, () => ReadPlanAsync(cancellation));
+
+    /// <summary>Refuses an unfinished reshaping, for commands that take the slots and their roles as given.</summary>
+    /// <exception cref="StageException">Slots are still to leave or to change their roles.</exception>
+    public async Task RequireFinishedAsync(CancellationToken cancellation, Remedy? remedy = null)
+    {
+        var goal = cluster.PresentGoal;
+        var ecs = await AwsFailures.Explain(
+            Unread, Rights, async () => await cluster.Site.Ecs.ReadAsync(goal, cancellation));
+        var changing = RoleChanges.Pending(goal, ecs)
+            .AsEnumerable()
+            .Select(slot => (goal.Slots[slot].Name, ecs.Slots[slot].Roles));
+
+        var what = Unfinished(changing);
+        if (what is null) return;
+
+        throw new StageException(
+            $"Nothing was changed, because the cluster is being reshaped: {what}.", remedy ?? FinishIt);
+    }
+
+    /// <summary>
+    /// Says what the next deployment does with an unfinished reshaping. The settings may meanwhile declare the
+    /// slots as they were before it.
+    /// </summary>
+    /// <param name="changing">The slots that do not have the stack's roles yet, each with its present roles.</param>
+    /// <returns>Null when nothing is left to do.</returns>
+    public string? Unfinished(IEnumerable<(string Name, SlotRoles? Roles)> changing)
+    {
+        var declared = context.Settings.Infra.Slots.ToDictionary(slot => slot.Name, slot => Roles.Parse(slot.Roles));
+        var leaving = cluster.Infra.Slots.Where(slot => slot.Leaving).Select(slot => slot.Name).ToLookup(declared.ContainsKey);
+        var changingRoles = changing.ToLookup(
+            slot => declared.TryGetValue(slot.Name, out var roles) && !RoleChanges.Differ(slot.Roles, roles),
+            slot => slot.Name);
+
+        // In both lookups, the key says whether the slot is declared as it was before the reshaping.
+        (string Slots, string What)[] parts =
+        [
+            (Words.List(leaving[false]), "leave"),
+            (Words.List(leaving[true]), "stay, as declared again"),
+            (Words.List(changingRoles[false]), "get other roles"),
+            (Words.List(changingRoles[true]), "keep the present roles, as declared again"),
+        ];
+        var phrases = parts.Where(part => part.Slots.Length > 0).Select(part => $"{part.Slots} will {part.What}");
+        var text = string.Join("; ", phrases);
+        return text.Length > 0 ? text : null;
+    }
+
+    public static StageException Refusal(string what, IReadOnlyList<Finding> findings)
+    {
+        var reasons = findings.Select(finding => $"{Environment.NewLine}  {finding.Name}: {finding.Text}");
+        var steps = findings.Select(finding => finding.WayOut).Distinct();
+        return new($"{what}:{string.Concat(reasons)}", string.Join('\n', steps));
+    }
+
+    private async Task<(IReadOnlyList<ReshapeStep> Steps, StageException? Refusal)> ReadPlanAsync(
+        CancellationToken cancellation)
+    {
+        var site = cluster.Site;
+        var shape = To(DeclaredGoal());
+        var ecs = await site.Ecs.ReadAsync(shape.Goal, cancellation);
+
+        // The cluster is read even with nothing to reshape, because an interrupted drain may still go on.
+        var seen = await ObserveAsync(shape, ecs, cancellation);
+        var policy = RollPolicies.For(context.Settings);
+        var pace = await site.Store.ReadDrainPaceAsync(cancellation);
+        var plan = ReshapePlan.Of(shape, ecs, seen, policy, pace);
+
+        var isRefused = seen.Unread is null && !plan.Refusals.IsEmpty;
+        if (!isRefused) return (plan.Steps, null);
+
+        return (plan.Steps, Refusal(Unfit, plan.Refusals));
+    }
+
+    private Goal DeclaredGoal()
+    {
+        var version = ElasticsearchVersion.Parse(context.Settings.ElasticsearchVersion);
+        var slots = context.Settings.Infra.Slots
+            .Select(slot => new RollSlot(slot.Name, slot.Zone, Roles.Parse(slot.Roles), null, "", version));
+        return new(context.Settings.ClusterName, slots);
+    }
+
+    private async Task<ClusterSnapshot> ObserveAsync(Shape shape, EcsSnapshot ecs, CancellationToken cancellation)
+    {
+        if (!await cluster.HasFormedAsync(cancellation))
+            return ClusterSnapshot.Unreachable(ecs.At, "not asked", shape.Goal.Slots.Length);
+
+        var connect = await cluster.ConnectorAsync(ClusterUse.Smoke, cancellation);
+        return await cluster.Site.Elasticsearch(connect, shape).ReadAsync(shape.Goal, ecs, cancellation);
+    }
+}

@@ -1,0 +1,173 @@
+using System.Net;
+using Amazon.Runtime;
+using Quorum.Capacity;
+using Quorum.Clients.Aws;
+using Quorum.Cluster;
+using Quorum.Cluster.Deployments;
+using Quorum.Cluster.Slots;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Moving;
+using Quorum.Pipeline;
+using Quorum.Reporting;
+using Quorum.Rollout;
+using Quorum.Running;
+using Quorum.Running.Unfinished;
+using Quorum.Secrets;
+using Quorum.Smoke;
+
+namespace Quorum.Status;
+
+/// <summary>Shows the cluster's health and nodes: once, again and again in place, or as JSON.</summary>
+internal sealed record StatusCommand(bool Watch, bool Json) : View
+{
+    private static readonly TimeSpan WatchEvery = TimeSpan.FromSeconds(2);
+
+    public override bool PrintsData => Json;
+
+    public override bool RunsUntilInterrupted => Watch;
+
+    protected override async Task ShowAsync(CommandRun run)
+    {
+        try
+        {
+            await ShowClusterAsync(run);
+        }
+        catch (Exception failure) when (OutageIn(failure) is { } outage && !Json)
+        {
+            throw await WithWhatIsKnownAsync(run, outage);
+        }
+        catch (Exception failure) when (failure is StageException or ElasticsearchException)
+        {
+            // A command that ended halfway may be why the cluster cannot be read, as after a part of Destroy.
+            var works = await UnfinishedAsync(run);
+            if (works is []) throw;
+
+            var problems = works.Select(ProblemList.Of).ToList();
+            var cause = LostConnection.Explain(failure, run.Settings);
+            string[] lines = [.. problems.Select(problem => $"{problem}."), cause.Message];
+            var remedy = Remedy.Join(problems.Select(problem => problem.Next));
+            throw new StageException(
+                string.Join(Environment.NewLine, lines), remedy.Then((cause as StageException)?.Remedy ?? ""), failure);
+        }
+    }
+
+    /// <returns>Null unless a service of AWS has answered that it is out of order.</returns>
+    private static Exception? OutageIn(Exception? failure) => failure switch
+    {
+        null => null,
+        { InnerException: AmazonServiceException { StatusCode: >= HttpStatusCode.InternalServerError } } => failure,
+        _ => OutageIn(failure.InnerException),
+    };
+
+    /// <summary>Without SSM there is no login for the cluster. Its tasks and its alarms still say how it is.</summary>
+    private static async Task<StageException> WithWhatIsKnownAsync(CommandRun run, Exception outage)
+    {
+        var slots = run.Settings.Infra.Slots.Select(slot => slot.Name).ToList();
+        var tasks = await AwsFailures.OrElse(_ => "ECS does not answer", async () =>
+        {
+            var all = await RunningTasks.ReadAsync(run.Context.Aws.Ecs, run.Settings.EcsClusterName, slots, run.Cancellation);
+            var without = slots.Except(all.Where(task => task.Status == "RUNNING").Select(task => task.Slot)).ToList();
+            return without is [] ? "each slot has one" : $"none runs in {Words.List(without)}";
+        });
+        var alarms = await AwsFailures.OrElse(_ => ["not known"], () => FiringAlarms.ReadAsync(run.Settings, run.Cancellation));
+
+        string[] lines =
+        [
+            $"The cluster cannot be asked, because a service of AWS is down: {outage.Message}",
+            $"tasks: {tasks}",
+            $"alarms: {(alarms is [] ? "none fires" : string.Join("; ", alarms))}",
+        ];
+        Remedy remedy = $"nodes that run do not need that service; see the AWS Health Dashboard, wait, then {Advice.Status}";
+        return new(string.Join(Environment.NewLine, lines), remedy, outage);
+    }
+
+    /// <summary>Returns the works that no run is busy with. The list is empty when they cannot be read.</summary>
+    private static async Task<IReadOnlyList<WorkRecord>> UnfinishedAsync(CommandRun run)
+    {
+        var context = run.Context;
+        if (await context.IsLocalCloudDownAsync(run.Cancellation)) return [];
+
+        return await AwsFailures.OrElse<IReadOnlyList<WorkRecord>>(_ => [], async () =>
+        {
+            var works = await context.UnderWay.ReadAsync(run.Cancellation) ?? [];
+            if (works is []) return works;
+
+            var holder = await context.Store.HolderAsync(context.Clock.Now, run.Cancellation);
+            if (holder is null) return works;
+
+            throw new StageException(
+                $"{works[0]} is under way, {works[0].Origin}. The cluster cannot be read at this point of it.",
+                $"wait, then {Advice.Status}");
+        });
+    }
+
+    private static async Task<ClusterStatus> WithEndingsAsync(
+        ClusterStatus status, ProvisionedCluster cluster, CancellationToken cancellation)
+    {
+        // In a red cluster the security index may be away, and a question about keys would then wait for it.
+        var reader = new EndingsReader(cluster) { AsksCluster = status.Health is HealthStatus.Green or HealthStatus.Yellow };
+        var endings = await reader.ReadAsync(cancellation);
+        return status with { Endings = endings.All, Errors = [.. status.Errors, .. endings.Unread] };
+    }
+
+    private static async Task<ClusterStatus> WithMoveAsync(ClusterStatus status, ProvisionedCluster cluster, CancellationToken cancellation)
+    {
+        if (status.Health is not (HealthStatus.Green or HealthStatus.Yellow)) return status;
+
+        try
+        {
+            var client = await cluster.ClientAsync(ClusterUse.Smoke, cancellation);
+            return status with { Move = OpenMove.Among(await client.IndexSettingsAsync(cancellation)) };
+        }
+        catch (ElasticsearchException unread)
+        {
+            return status with { Errors = [.. status.Errors, unread.Message] };
+        }
+    }
+
+    private static Task<ClusterStatus> WithSpotAsync(ClusterStatus status, ProvisionedCluster cluster, CancellationToken cancellation) =>
+        AwsFailures.OrElse(unread => status with { Errors = [.. status.Errors, unread.Message] }, async () =>
+        {
+            var slots = await cluster.Spot.FindAsync(cancellation);
+            return status with { OnSpot = slots.ConvertAll(slot => slot.Name) };
+        });
+
+    private async Task ShowClusterAsync(CommandRun run)
+    {
+        var cluster = await run.DeployedClusterAsync();
+        var room = new RoomReader(run.Settings, run.Context.Clock, cluster.Infra);
+
+        if (Json)
+        {
+            var text = StatusView.Json(await ReadAsync());
+            run.Context.Artifacts.WriteText("status.json", text + "\n");
+            run.Output.Print(text);
+        }
+        else if (Watch)
+        {
+            await StatusView.WatchAsync(run.Output.Screen, ReadAsync, WatchEvery, run.Context.Clock, run.Cancellation);
+        }
+        else
+        {
+            StatusView.Write(run.Output.Screen, await ReadAsync());
+        }
+
+        async Task<ClusterStatus> ReadAsync()
+        {
+            try
+            {
+                var status = await cluster.Status.ReadAsync(run.Cancellation, room: room);
+                status = status with { Deployed = run.Results.Of<Standing>()?.Text };
+                status = await WithEndingsAsync(status, cluster, run.Cancellation);
+                status = await WithMoveAsync(status, cluster, run.Cancellation);
+                status = await WithSpotAsync(status, cluster, run.Cancellation);
+                return await LossInStatus.AddAsync(status, run.Context, run.Cancellation);
+            }
+            catch (NoInstanceException none)
+            {
+                throw await new SlotsWithoutInstance(run.Context, cluster.Infra).ExplainAsync(none, run.Cancellation);
+            }
+        }
+    }
+}

@@ -1,0 +1,234 @@
+using System.Globalization;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Quorum.Cluster.Slots;
+using Quorum.Foundation;
+using Quorum.Moving;
+using Quorum.Rollout;
+using Quorum.Smoke;
+using Spectre.Console;
+using Spectre.Console.Rendering;
+
+namespace Quorum.Reporting;
+
+/// <summary>The status screen: zones × slots.</summary>
+public static class StatusView
+{
+    private const int DigestShown = 12, HexShown = 8, ShardsShown = 8, AlarmsShown = 8;
+
+    /// <summary>From this width on there is room for the cluster's UUID.</summary>
+    private const int WideColumns = 110;
+    private const double DiskWarn = 80;
+    private static readonly JsonSerializerOptions JsonOptions = new(JsonSerializerDefaults.Web)
+    {
+        WriteIndented = true,
+        Converters = { new JsonStringEnumConverter(JsonNamingPolicy.CamelCase) },
+    };
+
+    /// <summary>The same as JSON, for other programs; without a final line break.</summary>
+    public static string Json(ClusterStatus status)
+    {
+        var json = JsonSerializer.SerializeToNode(status, JsonOptions)!;
+        if (!status.CopiesAreUnknown) return json.ToJsonString(JsonOptions);
+        (json["shards"], json["unassignedShards"]) = (null, null);
+        foreach (var slot in json["zones"]!.AsArray().SelectMany(zone => zone!["slots"]!.AsArray())) slot!["copies"] = null;
+        return json.ToJsonString(JsonOptions);
+    }
+
+    /// <summary>Updates the display in place until cancelled. Without a terminal, prints it once as text.</summary>
+    /// <param name="read">Reads the cluster anew.</param>
+    public static async Task WatchAsync(
+        IAnsiConsole console, Func<Task<ClusterStatus>> read, TimeSpan every, IClock clock, CancellationToken cancellation)
+    {
+        var status = await read();
+        if (!Terminal.DrawsInPlace(console))
+        {
+            Write(console, status);
+            return;
+        }
+        await console.Live(Screen(status)).Overflow(VerticalOverflow.Crop).Cropping(VerticalOverflowCropping.Bottom)
+            .StartAsync(async live =>
+        {
+            try
+            {
+                while (true)
+                {
+                    await clock.Delay(every, cancellation);
+                    var now = await read();
+                    if (Terminal.DrawsInPlace(console)) live.UpdateTarget(Screen(now));
+                }
+            }
+            catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
+            {
+                // The last screen stays.
+            }
+        });
+
+        Rows Screen(ClusterStatus seen) => new(
+        [
+            .. Parts(console.Profile, seen),
+            .. Ending(seen).Select(line => new Text(line)),
+            new Text($"as of {Durations.Clock(seen.At)} UTC, every {every.TotalSeconds:0} s, Ctrl+C to quit", new Style(Color.Grey)),
+        ]);
+    }
+
+    public static void Write(IAnsiConsole console, ClusterStatus status)
+    {
+        foreach (var part in Parts(console.Profile, status)) console.Write(part);
+        // Past the layout, which would wrap a command that people copy.
+        foreach (var line in Ending(status)) console.Profile.Out.Writer.WriteLine(line);
+    }
+
+    private static List<string> Ending(ClusterStatus status)
+    {
+        List<string> lines = status.Problem is { } problem
+            ? [$"problem: {problem.What}", $"why: {problem.Why}", .. problem.Remedy.Select(Step)]
+            : [.. status.Room.SelectMany(tier => tier.Lines)];
+        foreach (var other in status.OtherProblems)
+        {
+            lines.Add($"also: {other}");
+            lines.AddRange([.. other.Next.Select(Step).Except(lines)]);
+        }
+
+        foreach (var due in status.Endings.Where(ending => ending.IsDue(status.At)))
+        {
+            lines.Add($"due: {due.Describe(status.At)}");
+
+            // A renewal needs a cluster that works, and its command would compete with the problem's.
+            if (status.Problem is null) lines.AddRange(due.Renewal.Select(Step));
+        }
+
+        if (status.OnSpot.Count > 0)
+        {
+            lines.Add($"warning: {SpotSlots.Warning(status.OnSpot)}");
+            if (status.Problem is null) lines.AddRange(SpotSlots.NextStep.Select(Step));
+        }
+
+        if (status.Move is { } move)
+        {
+            // These lines have no arrow, because giving up is a choice and not the next step.
+            lines.Add($"move under way: {move}; writes are refused until the last round");
+            lines.Add($"  to give it up: {OpenMove.Deleting([])}");
+            lines.Add($"  to use what has come: {OpenMove.Keeping([])}");
+        }
+
+        return lines;
+
+        static string Step(string text) => $"  → {text}";
+    }
+
+    private static IEnumerable<IRenderable> Parts(Profile screen, ClusterStatus status)
+    {
+        var wide = screen.Width >= WideColumns;
+        var colour = status.Health switch { HealthStatus.Green => Color.Green, HealthStatus.Yellow => Color.Yellow, _ => Color.Red };
+        var copies = status.CopiesAreUnknown ? "copies unknown" : $"{status.Shards} copies, {status.UnassignedShards} unassigned";
+        yield return new Paragraph($"{status.ClusterName}  ")
+            .Append(status.Health.ToString().ToLowerInvariant(), new Style(colour))
+            .Append($"  master {Or(status.Master, "none")}  {copies}{(wide ? $"  uuid {Or(status.ClusterUuid, "unknown")}" : "")}\n");
+        yield return FittingTable(status, screen);
+        if (status.WithoutPrimary is { Count: > 0 } missing)
+        {
+            var more = missing.Count > ShardsShown ? $" and {missing.Count - ShardsShown} more" : "";
+            var shards = string.Join(", ", missing.Take(ShardsShown)) + more;
+            yield return new Text($"without a primary: {shards}: see {Advice.Docs("red")}\n", new Style(Color.Red));
+        }
+        var alarms = status.Alarms.Take(AlarmsShown).ToList();
+        if (status.Alarms.Count > AlarmsShown) alarms.Add($"{status.Alarms.Count - AlarmsShown} more: {Advice.Docs("alarms")}");
+        (string What, IReadOnlyList<string> Lines, Color Colour)[] lists =
+        [
+            ("alarm", alarms, Color.Red),
+            ("deployment under way", status.Deployments, Color.Yellow),
+            (status.IsBeingChanged ? "being reshaped" : "at the next Deploy", status.Reshaping, Color.Yellow),
+            ("task", status.Remarks, Color.Yellow),
+            (status.IsBeingChanged ? "for now" : "left over", status.Leftovers, Color.Yellow),
+            ("could not be read", status.Errors, Color.Red),
+        ];
+        foreach (var list in lists)
+            foreach (var line in list.Lines)
+                yield return new Text($"{list.What}: {line}\n", new Style(list.Colour));
+        if (status.KeptVolumes.Count > 0) yield return new Text($"volumes of removed slots: {string.Join(", ", status.KeptVolumes)}\n");
+        foreach (var age in status.Snapshots)
+            yield return new Text($"snapshots: {age.Describe(status.At)}\n", new Style(age.IsInTime ? Color.Default : Color.Yellow));
+        if (status.Kibana is { } kibana) yield return new Text($"Kibana: {kibana}\n");
+        if (status.Endings.FirstOrDefault(ending => !ending.IsDue(status.At)) is { } next)
+            yield return new Text($"not due yet: {next.Describe(status.At)}\n");
+        if (status.Deployed is { } deployed) yield return new Text($"deployed: {deployed}\n");
+        if (status.LastRoll.Length > 0) yield return new Text($"last roll: {status.LastRoll}\n");
+    }
+
+    /// <summary>The fullest table that fits the screen, because a table that is too wide breaks its cells.</summary>
+    private static Table FittingTable(ClusterStatus status, Profile screen)
+    {
+        string[] expendable = ["Zone", "Digest", "Rev", "Heap", "Copies", "Roles", "Up", "Version"];
+        var options = new RenderOptions(screen.Capabilities, new Size(screen.Width, screen.Height));
+        var tables =
+            from dropped in Enumerable.Range(0, expendable.Length + 1)
+            from wide in (bool[])[true, false]
+            where wide ? dropped <= 1 : dropped >= 1
+            select Slots(status, wide, expendable[..dropped], screen.Capabilities.Unicode);
+        return tables.FirstOrDefault(table => ((IRenderable)table).Measure(options, short.MaxValue).Max <= screen.Width) ?? tables.Last();
+    }
+
+    /// <param name="wide">False for shorter values and no frame.</param>
+    /// <param name="dropped">Columns to leave out. Without its column, a zone gets a row.</param>
+    private static Table Slots(ClusterStatus status, bool wide, string[] dropped, bool unicode)
+    {
+        var table = new Table().Border((wide, unicode) switch
+        {
+            (true, true) => TableBorder.Rounded,
+            (true, false) => TableBorder.Ascii,
+            (false, true) => TableBorder.Simple,
+            _ => TableBorder.Ascii2,
+        });
+        var roles = wide ? "Roles, * votes" : "Roles";
+        string[] columns = ["Zone", "Slot", "State", roles, "Version", "Digest", "Rev", "Disk", "Heap", "Copies", "Up"];
+        foreach (var column in columns.Except(dropped))
+            table.AddColumn(new TableColumn(column) { Padding = new Padding(wide ? 1 : 0, 0) }.NoWrap());
+        foreach (var zone in status.Zones)
+        {
+            if (dropped.Contains("Zone")) table.AddRow(new Text(zone.Name, new Style(decoration: Decoration.Bold)));
+            foreach (var (index, slot) in zone.Slots.Index())
+                table.AddRow(new[] { new Text(index == 0 ? zone.Name : "") }.Concat(Cells(slot, wide, status.CopiesAreUnknown))
+                    .Where((_, column) => !dropped.Contains(columns[column])));
+        }
+        return table;
+    }
+
+    private static Text[] Cells(SlotStatus slot, bool wide, bool copiesAreUnknown)
+    {
+        var digest = slot.Digest.Split(':')[^1];
+        var up = slot.Uptime is { } time ? Durations.Text(time) : "";
+        return
+        [
+            new(wide ? slot.Name : $" {slot.Name}"),
+            slot switch
+            {
+                { InCluster: false } => new(Or(slot.TaskStatus.ToLowerInvariant(), "absent"), new Style(Color.Red)),
+                { IsMaster: true } => new("master", new Style(Color.Green)),
+                _ => new("joined", new Style(Color.Green)),
+            },
+            new(Roles(slot, wide) + (slot.Votes ? "*" : "")),
+            new(slot.Version),
+            new(digest[..Math.Min(digest.Length, wide ? DigestShown : HexShown)]),
+            // The family is the slot's name, so the number is enough.
+            new(slot.Revision.Split(':')[^1]),
+            new(
+                slot.DiskUsedPercent is { } disk ? string.Create(CultureInfo.InvariantCulture, $"{disk:0} %") : "",
+                new Style(slot.DiskUsedPercent >= DiskWarn ? Color.Yellow : Color.Default)),
+            new(slot.HeapUsedPercent is { } heap ? $"{heap} %" : ""),
+            new(copiesAreUnknown ? "?" : $"{slot.Copies}"),
+            new(wide ? up : up.Replace(" ", "", StringComparison.Ordinal)),
+        ];
+    }
+
+    /// <summary>What a slot is for, in whole words. Roles that every data node has beside it, such as ingest, say nothing.</summary>
+    private static string Roles(SlotStatus slot, bool wide)
+    {
+        var tiers = slot.Roles.Contains("data") ? ["data"] : slot.Roles.Where(role => role.StartsWith("data_", StringComparison.Ordinal));
+        string[] main = [.. slot.Roles.Where(role => role == "master"), .. tiers.Select(tier => tier.Split('_')[^1])];
+        if (main.Length == 0 && slot.InCluster) main = [slot.Roles.FirstOrDefault("coordinating")];
+        return string.Join('+', wide ? main : main.Take(1));
+    }
+
+    private static string Or(string text, string otherwise) => text.Length > 0 ? text : otherwise;
+}

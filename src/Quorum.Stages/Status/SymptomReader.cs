@@ -1,0 +1,329 @@
+using Quorum.Certificates;
+using Quorum.Clients.Aws;
+using Quorum.Clients.Logs;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Infra;
+using Quorum.Input.Settings;
+using Quorum.Logs;
+using Quorum.Pipeline;
+using Quorum.Provisioning;
+using Quorum.Roll;
+using Quorum.Rollout;
+using Quorum.Rollout.Rules;
+using Quorum.Secrets;
+using Quorum.Settings;
+using Quorum.Smoke;
+using Quorum.Snapshots;
+using Quorum.Snapshots.Choice;
+using Quorum.Snapshots.Repair;
+
+namespace Quorum.Status;
+
+/// <summary>Adds to an observation what explains it: stopped tasks, last log lines, allocation explanations.</summary>
+internal sealed class SymptomReader(StageContext context, ProvisionedCluster cluster, ElasticsearchClient client)
+{
+    private const int IndicesExplained = 20;
+    private const int ShardsSearched = 5;
+
+    /// <summary>
+    /// A file system has a little less room than its volume. With much less, it has not followed an enlargement yet.
+    /// </summary>
+    private const double GrownShare = 0.8;
+
+    /// <summary>The record of what is under way has a command that restarts slots.</summary>
+    public bool IsWorkUnfinished { get; init; }
+
+    /// <summary>ECS has just failed to answer, so it is not asked again.</summary>
+    public string? WhyEcsIsUnread { get; init; }
+
+    public async Task<Symptoms> ReadAsync(
+        SmokeObservation seen, SmokeExpectation expected, CancellationToken cancellation)
+    {
+        var site = cluster.Site;
+        var goal = cluster.PresentGoal;
+        var ecs = WhyEcsIsUnread is { } why
+            ? EcsSnapshot.Unreadable(why, goal.Slots.Length)
+            : await site.Ecs.ReadAsync(goal, cancellation);
+        var slots = await SlotsAsync(ecs, seen, cancellation);
+        var record = await AwsFailures.OrElse(
+            _ => null, async () => await site.Store.ReadRecordAsync(goal, cancellation));
+
+        var wasInterrupted = record is { End: RollEnd.Running, TouchedSlots.IsEmpty: false };
+        IReadOnlyList<string> unfinished = wasInterrupted ? ["the last roll was interrupted"] : [];
+
+        var expiry = SmokeChecks.All.Single(check => check.Name == "tls-expiry").Judge(seen, expected);
+        var isExpiring = seen.Certificates.Value is [_, ..] && expiry.Verdict == Verdict.Fail;
+        var expiring = isExpiring ? expiry.Evidence : null;
+
+        var uuid = seen.Nodes.Value is null ? null : seen.Coordination.Value?.ClusterUuid;
+        var whyPartial = seen.Nodes.IsPartial ? seen.Nodes.Error : null;
+        return new(cluster.Infra.ClusterName, ParameterFile.For(context.Settings.Profile), slots)
+        {
+            Infra = context.Settings.Infra,
+            WhyEcsIsUnread = WhyEcsIsUnread,
+            FormedAs = await site.Store.ReadBootstrappedAsync(cancellation),
+            Uuid = uuid,
+            WhyAway = seen.Nodes.Error ?? seen.Coordination.Error ?? "",
+            Health = seen.Health.Value?.Status ?? HealthStatus.Unavailable,
+            Members = seen.Health.Value?.NumberOfNodes,
+            Partial = whyPartial,
+            Unfinished = unfinished,
+            Cramped = ecs.Unread is null ? await CrampedAsync(seen, record, cancellation) : null,
+            Unassigned = await UnassignedAsync(seen.Shards.Value ?? [], cancellation),
+            Mending = await MendingAsync(uuid, seen, cancellation),
+            ReadOnly = slots.Any(slot => slot.IsFull) ? await ReadOnlyAsync(cancellation) : [],
+            Expiring = expiring,
+            Expired = expected.Tls && ecs.Unread is null ? await ExpiredAsync(ecs, cancellation) : null,
+            Rotation = expected.Tls ? (await site.Store.ReadTlsAsync(cancellation))?.Step : null,
+            WithFormerCa = await WithFormerCaAsync(seen, cancellation),
+        };
+    }
+
+    /// <summary>Reads from a slot's log why its node does not join. An unreadable log counts as an empty one.</summary>
+    public static async Task<JoinTrouble> TroubleAsync(
+        StageContext context, InfraOutputs infra, string slot, SlotService service, CancellationToken cancellation)
+    {
+        if (service.Task is not { Phase: TaskPhase.Running } task) return JoinTrouble.Read([]);
+
+        var logs = new SlotLogs(context.Aws.Logs, infra.LogGroup, context.Clock);
+        var stream = $"{slot}/{TaskDefinitionSpec.ContainerName}/{task.Arn.Split('/')[^1]}";
+        var lines = await AwsFailures.OrElse<IReadOnlyList<string>>(
+            _ => [], () => logs.TailAsync(stream, cancellation));
+        return JoinTrouble.Read(lines);
+    }
+
+    private async Task<(string What, Remedy WayOut)?> ExpiredAsync(EcsSnapshot ecs, CancellationToken cancellation)
+    {
+        var lives = await cluster.Certificates.ReadAsync(cancellation, ecs);
+        return lives?.Expired is { } what ? (what, CertificateEndings.WayOut(lives)) : null;
+    }
+
+    /// <summary>Reads the layout only when copies are missing or a roll is unfinished, and every slot is in.</summary>
+    private async Task<CrampedIndex?> CrampedAsync(
+        SmokeObservation seen, RollRecord? record, CancellationToken cancellation)
+    {
+        var goal = cluster.PresentGoal;
+        var lacksCopies = seen.Health.Value?.UnassignedShards > 0;
+        var isUnfinished = IsWorkUnfinished || record is { End: RollEnd.Running or RollEnd.Halted };
+        if (seen.Nodes.Value?.Count != goal.Slots.Length || !(lacksCopies || isUnfinished)) return null;
+
+        var observed = await cluster.ObserveAsync(goal, ClusterUse.Smoke, cancellation);
+        var view = new RollView(observed, goal, RollPolicies.For(context.Settings));
+        return lacksCopies
+            ? PlacementRules.FindLacking(view)
+            : PlacementRules.Find(view, goal.All - ToLeaveAlone(record));
+    }
+
+    /// <summary>Returns the slots that an unfinished roll has restarted already.</summary>
+    private static SlotSet ToLeaveAlone(RollRecord? record) =>
+        record is { End: RollEnd.Running or RollEnd.Halted } ? record.TouchedSlots : SlotSet.Empty;
+
+    private async Task<SlotSymptoms[]> SlotsAsync(EcsSnapshot ecs, SmokeObservation seen, CancellationToken cancellation)
+    {
+        var slots = cluster.Infra.Slots;
+        var withoutAgent = slots.Where(slot => ServiceOf(slot) is { InstanceReady: false } && !slot.Leaving);
+        var machines = await new MachineReader(context, cancellation).ReadAsync([.. withoutAgent]);
+        return await Task.WhenAll(slots.Select(async slot =>
+        {
+            var symptoms = await SlotAsync(slot, ServiceOf(slot), seen, cancellation);
+            return symptoms with { Machine = symptoms.Machine ?? machines.GetValueOrDefault(slot.Name) };
+        }));
+
+        SlotService? ServiceOf(SlotOutputs slot) => ecs.Unread is null ? ecs.Slots[cluster.PresentGoal.IndexOf(slot.Name)] : null;
+    }
+
+    /// <param name="service">Null when ECS could not be read.</param>
+    private async Task<SlotSymptoms> SlotAsync(
+        SlotOutputs slot, SlotService? service, SmokeObservation seen, CancellationToken cancellation)
+    {
+        var member = seen.Nodes.Value?.FirstOrDefault(node => node.Name == slot.Name);
+        var known = new SlotSymptoms(slot.Name, SlotState.In)
+        {
+            IsMasterEligible = slot.MasterEligible,
+            Zone = slot.Zone,
+            InstanceType = slot.InstanceType,
+            IsMember = member is not null,
+            VolumeSize = slot.VolumeSize,
+        };
+        if (service is null) return member is null ? known with { State = SlotState.Unknown } : AsMember(known, slot, member, seen);
+        if (service.Desired == 0) return known with { State = SlotState.Stopped, LacksService = !service.Exists };
+        if (member is not null) return AsMember(known, slot, member, seen);
+
+        if (!service.InstanceReady) return known with { State = SlotState.WithoutInstance };
+
+        var root = seen.Roots.Values.Select(each => each.Value).FirstOrDefault(each => each?.Name == slot.Name);
+        var trouble = await TroubleAsync(context, cluster.Infra, slot.Name, service, cancellation);
+        var failure = FailureOf(service);
+        var age = seen.At - (service.Task?.StartedAt ?? seen.At);
+        var isYoung = age <= RollPolicies.For(context.Settings).JoinBudget;
+        var stateWithoutFailure = isYoung ? SlotState.Starting : SlotState.Outside;
+        var state = failure is null ? stateWithoutFailure : SlotState.Failing;
+        return known with
+        {
+            State = state,
+            Cause = failure ?? trouble.Cause,
+            DataOf = root is { Formed: true } ? root.ClusterUuid : trouble.DataOf,
+            IsEmpty = trouble.IsEmpty,
+            Machine = await new MachineReader(context, cancellation).OnAnImpairedVolumeAsync(slot),
+            MoreMemory = failure is not null && SlotFailure.IsOutOfMemory(service) ? await MoreMemoryAsync(slot, cancellation) : null,
+        };
+    }
+
+    /// <returns>Null where the instance type does not decide about the memory.</returns>
+    private async Task<Remedy?> MoreMemoryAsync(SlotOutputs slot, CancellationToken cancellation)
+    {
+        var infra = context.Settings.Infra;
+        var declared = infra.Slots.FirstOrDefault(each => each.Name == slot.Name)?.InstanceType;
+        if (declared is null || context.Settings is { Cloud: CloudKind.Local, LocalRuntime: "containers" }) return null;
+
+        var present = (await cluster.Site.TypesAsync(cancellation))[slot.Name].FirstOrDefault(declared);
+        if (TaskDefinitionSpec.MemoryMiB(declared) > TaskDefinitionSpec.MemoryMiB(present))
+            return $"{Advice.Deploy} moves it to {declared}";
+
+        var (setting, file) = (GroupDefault.TypeSettingOf(infra, slot.Group), ParameterFile.For(context.Settings.Profile));
+        var larger = InstanceTypes.Larger(present) ?? "a type with more memory";
+        return $"set {setting} to {larger} in {file}, then {Advice.Deploy}";
+    }
+
+    private SlotSymptoms AsMember(SlotSymptoms known, SlotOutputs slot, NodeInfo member, SmokeObservation seen)
+    {
+        var disk = seen.Stats.Value?.FirstOrDefault(each => each.Name == slot.Name);
+        var holdsShards = member.HoldsData && !Roles.Reported(member.Roles).IsFrozenOnly();
+        var youngest = seen.Nodes.Value?.Where(node => node.HoldsData).MaxBy(node => node.Started);
+        var volumeBytes = (long)slot.VolumeSize << 30;
+        var sizingGroup = context.Settings.Infra.Groups
+            .FirstOrDefault(group => group.Name == slot.Group && group.VolumeSize > 0);
+        return known with
+        {
+            IsYoungest = member == youngest,
+            IsFull = holdsShards && disk is not null && DiskWatermark.Low(seen.Settings.Value).IsReachedOn(disk),
+            IsOnAFolder = member.IsOnAFolder,
+            IsGrowing = disk?.DiskTotalBytes < GrownShare * volumeBytes,
+            SizedBy = sizingGroup?.Name,
+        };
+    }
+
+    /// <summary>
+    /// Says why a service keeps failing, or returns null. A single ended task does not count, nor do tasks that ended
+    /// with their instance, because ECS starts another.
+    /// </summary>
+    private string? FailureOf(SlotService service)
+    {
+        if (service.Unplaced is { } unplaced) return $"ECS cannot place its task: {unplaced}";
+
+        var last = service.LastFailure;
+        var endedWithInstance = last?.Reason.StartsWith("Host EC2", StringComparison.Ordinal) == true;
+        var failsAgain = service.FailedTasks >= RollPolicies.For(context.Settings).MaxFailedTasks && !endedWithInstance;
+        var isFailing = failsAgain || service.Rollout == RolloutState.Failed;
+        if (!isFailing || service.Task is { Health: TaskHealth.Healthy }) return null;
+
+        var cause = SlotFailure.Cause(last?.Reason ?? "");
+        return string.IsNullOrEmpty(cause) ? SlotFailure.ExitCode(last?.ExitCode) : cause;
+    }
+
+    private async Task<UnassignedShards[]> UnassignedAsync(
+        IReadOnlyList<ShardCopy> copies, CancellationToken cancellation)
+    {
+        var unassigned = copies.Where(copy => copy.State == ShardState.Unassigned).ToList();
+        var primaries = unassigned.FindAll(copy => copy.Primary);
+        var toExplain = primaries.Count > 0 ? primaries : unassigned.Take(1);
+        var indices = toExplain
+            .GroupBy(copy => copy.Index)
+            .OrderByDescending(index => UnassignedShards.IsSecurity(index.Key))
+            .Take(IndicesExplained);
+
+        var found = await Task.WhenAll(indices.Select(index => ExplainAsync(index, cancellation)));
+        var lostSystemIndex = found.Any(index => index is { IsLost: true, IsSecurityIndex: false, Index: ['.', ..] });
+        if (!lostSystemIndex) return found;
+
+        var features = await FeaturesAsync(cancellation);
+        return [.. found.Select(index => index with { Feature = features[index.Index].FirstOrDefault() })];
+    }
+
+    private async Task<UnassignedShards> ExplainAsync(
+        IGrouping<string, ShardCopy> index, CancellationToken cancellation)
+    {
+        string[] shards = [.. index.Select(copy => copy.ShardName)];
+        try
+        {
+            var (isLost, why) = await client.DiagnoseAsync(index.First(), cancellation);
+            var outdated = isLost ? await OutdatedAsync(index, cancellation) : [];
+            return new UnassignedShards(index.Key, shards, isLost, why) { Outdated = outdated };
+        }
+        catch (ElasticsearchException unread)
+        {
+            return new UnassignedShards(index.Key, shards, IsLost: false, unread.Message);
+        }
+    }
+
+    private async Task<string[]> OutdatedAsync(IEnumerable<ShardCopy> lost, CancellationToken cancellation)
+    {
+        var copies = lost.Take(ShardsSearched).ToList();
+        var searches = await Task.WhenAll(
+            copies.Select(copy => client.SearchForShardAsync(copy.Index, copy.Shard, cancellation)));
+        var found = copies.Zip(searches).Where(shard => shard.Second.OutdatedOn is not null);
+        return [.. found.Select(shard => $"{shard.Second.OutdatedOn} has an outdated one of {shard.First.ShardName}")];
+    }
+
+    /// <summary>A role that may not read the record sees no unfinished mending.</summary>
+    private async Task<string[]> MendingAsync(string? uuid, SmokeObservation seen, CancellationToken cancellation)
+    {
+        if (uuid is null || seen.Shards.Value is not { } shards) return [];
+
+        var store = new MendStore(context.Aws.Ssm, cluster.Infra.ParameterPath, uuid);
+        var record = await AwsFailures.OrElse(
+            _ => store.Record, () => store.ReadAsync(name => shards.Any(copy => copy.Index == name), cancellation));
+        return [.. record.Open.Select(mend => mend.Index)];
+    }
+
+    /// <summary>
+    /// Reads from the snapshots which feature owns each system index. The result is empty when they cannot be read.
+    /// </summary>
+    private async Task<ILookup<string, string>> FeaturesAsync(CancellationToken cancellation)
+    {
+        IReadOnlyList<SnapshotContent> snapshots;
+        try
+        {
+            var catalogue = await SnapshotCatalogue.ListAsync(client, RepositoryGoal.DefaultName, cancellation);
+            var newestFirst = catalogue.All.Reverse();
+            await catalogue.FirstAsync(newestFirst, each => each is { State: "SUCCESS", FeatureStates.Count: > 0 }, cancellation);
+            snapshots = catalogue.All;
+        }
+        catch (ElasticsearchException)
+        {
+            snapshots = [];
+        }
+
+        var pairs = from feature in snapshots.SelectMany(snapshot => snapshot.FeatureStates)
+                    from index in feature.Indices
+                    select (Index: index, feature.FeatureName);
+        return pairs.ToLookup(pair => pair.Index, pair => pair.FeatureName);
+    }
+
+    private async Task<string[]> WithFormerCaAsync(SmokeObservation seen, CancellationToken cancellation)
+    {
+        var login = await cluster.LoginAsync(ClusterUse.Smoke, cancellation);
+        if (login is null) return [];
+
+        var former = new FormerCas(login.CaPem);
+        var addresses = seen.Trusted.Where(node => node.Value.Any(former.Include)).Select(node => node.Key);
+        var names = addresses.Select(address => seen.Roots[address].Value?.Name ?? address);
+        return [.. names.Order(StringComparer.Ordinal)];
+    }
+
+    private async Task<string[]> ReadOnlyAsync(CancellationToken cancellation)
+    {
+        try
+        {
+            var indices = await client.IndexSettingsAsync(cancellation);
+            var readOnly = indices.Where(index => index.IsOn("index.blocks.read_only_allow_delete"));
+            return [.. readOnly.Select(index => index.Name)];
+        }
+        catch (ElasticsearchException)
+        {
+            // The full disk is still reported.
+            return [];
+        }
+    }
+}

@@ -1,0 +1,312 @@
+using System.Text.Json;
+using System.Text.RegularExpressions;
+using Quorum.Input.Text;
+using YamlDotNet.Core;
+using YamlDotNet.RepresentationModel;
+
+namespace Quorum.Updates;
+
+/// <summary>
+/// A team's workflows that call Quorum's reusable ones. GitHub reads them only at the top of a repository, even where
+/// the cluster is in a subfolder. They are edited as text, so the team's comments and layout stay.
+/// </summary>
+internal sealed partial class CallerWorkflows
+{
+    private readonly string _root;
+    private readonly string _top;
+    private readonly string _folder;
+
+    /// <param name="root">The folder with build.sh.</param>
+    public CallerWorkflows(string root)
+    {
+        _root = Path.TrimEndingDirectorySeparator(root);
+        _top = TopOf(_root);
+        _folder = Path.GetRelativePath(_top, _root).Replace('\\', '/');
+    }
+
+    /// <summary>Whether a job for production gets the <see cref="ProductionGate"/> if it lacks it.</summary>
+    public bool AddsGate { get; init; }
+
+    /// <summary>Has the workflows that the team's came from. Null merges no changes into them.</summary>
+    public TemplateLock? CameFrom { get; init; }
+
+    public string WhereGitHubLooks => WorkflowsOf(_top);
+
+    public bool AreMisplaced => Misplaced.Any();
+
+    /// <summary>What <see cref="Edits"/> left for the team to do.</summary>
+    public SortedSet<string> Warnings { get; } = new(StringComparer.Ordinal);
+
+    private IEnumerable<string> Misplaced => _top == _root ? [] : CallersIn(_root);
+
+    /// <param name="source">Has the commit that the workflows shall call. Null leaves the commits as they are.</param>
+    public List<FileEdit> Edits(TemplateLock? source)
+    {
+        var edits = new List<FileEdit>();
+        var called = new HashSet<string>();
+        foreach (var file in CallersIn(_top))
+        {
+            var text = File.ReadAllText(file);
+            var calls = CallsForThisCluster(file, text);
+            called.UnionWith(calls.Select(call => call.Workflow));
+
+            var edited = WithChanges(file, WithGates(file, WithCommits(text, calls, source)), source, edits);
+            if (edited != text) edits.Add(new("updated", file, edited));
+        }
+
+        foreach (var file in Misplaced)
+        {
+            if (MoveToTheTop(file, called, source) is not { } move) continue;
+
+            var edited = WithChanges(move.File, move.Text, source, edits);
+            edits.Add(move with { Text = edited });
+        }
+
+        return edits;
+    }
+
+    /// <summary>Tells this cluster's files, runs and concurrency groups from the others of the repository.</summary>
+    private string Prefix => $"{NoName().Replace(_folder, "-").Trim('-')}-";
+
+    /// <summary>Returns the top of the cluster's git repository, or the root when there is none.</summary>
+    private static string TopOf(string root)
+    {
+        var top = root;
+        while (top is not null && !Path.Exists(Path.Combine(top, ".git"))) top = Path.GetDirectoryName(top);
+        if (top is null || top == root) return root;
+
+        // A repository that ignores the folder, as one of a home folder does, is not the cluster's.
+        var isIgnored = Git.Run(root, "check-ignore", "--quiet", "build.sh") == 0;
+        return isIgnored ? root : top;
+    }
+
+    private static string WorkflowsOf(string folder) => Path.Combine(folder, ".github", "workflows");
+
+    private static IEnumerable<string> CallersIn(string folder)
+    {
+        var workflows = WorkflowsOf(folder);
+        if (!Directory.Exists(workflows)) return [];
+
+        var files = Directory.GetFiles(workflows, "*.y*ml");
+        return files.Where(file => Reusable().IsMatch(File.ReadAllText(file))).Order();
+    }
+
+    private List<Call> CallsForThisCluster(string file, string text)
+    {
+        var all = Calls(file, text);
+        var calls = all.FindAll(call => call.TakesFolder);
+
+        // A call without a folder means the cluster at the top of the repository, and there may be none.
+        var lacksFolder = _top != _root && calls.Any(call => call.Folder is null);
+        if (lacksFolder && !Directory.Exists(Path.Combine(_top, "images", "elasticsearch")))
+        {
+            Warnings.Add($"{file} names no folder. "
+                + $"If it is for this cluster, add 'folder: {_folder}' under 'with:' and run Update.");
+        }
+
+        var own = calls.FindAll(call => Path.GetRelativePath(_root, Path.Combine(_top, call.Folder ?? ".")) == ".");
+        return own is [] ? [] : all.FindAll(call => own.Contains(call) || !call.TakesFolder);
+    }
+
+    /// <param name="called">The reusable workflows that the files at the top already call for this cluster.</param>
+    /// <returns>Null when the file stays where it is.</returns>
+    private FileEdit? MoveToTheTop(string file, HashSet<string> called, TemplateLock? source)
+    {
+        var text = File.ReadAllText(file).ReplaceLineEndings("\n");
+        var calls = Calls(file, text);
+        var to = Path.Combine(WhereGitHubLooks, $"{Prefix}{Path.GetFileName(file)}");
+        if (File.Exists(to) || calls.Any(call => called.Contains(call.Workflow)))
+        {
+            Warnings.Add(
+                $"GitHub does not run {file}, and {WhereGitHubLooks} already has one like it. Delete or move it.");
+            return null;
+        }
+
+        if (calls.Count == 0) return null;
+
+        // The added lines move the calls in the text, so they are looked up again.
+        var withFolder = calls.Aggregate(text, WithFolder);
+        var edited = WithGates(file, WithCommits(withFolder, Calls(file, withFolder), source));
+        return new("moved the workflows to", to, ForTheTop(edited), file);
+    }
+
+    /// <returns>The last call comes first, so that an edit does not move those that are still to come.</returns>
+    private List<Call> Calls(string file, string text)
+    {
+        if (YamlSyntax.FirstError(text) is (var line, _)) return Unread(line);
+
+        var yaml = new YamlStream();
+        try
+        {
+            yaml.Load(new StringReader(text));
+        }
+        catch (YamlException error)
+        {
+            return Unread(error.Start.Line);
+        }
+
+        var jobs = Child(yaml.Documents.FirstOrDefault()?.RootNode, "jobs") as YamlMappingNode ?? [];
+        var calls = new List<Call>();
+        foreach (var (name, body) in jobs.Children)
+        {
+            if (body is not YamlMappingNode job || Child(job, "uses") is not YamlScalarNode uses) continue;
+
+            var target = Reusable().Match(text, (int)uses.Start.Index, (int)(uses.End.Index - uses.Start.Index));
+            if (target.Success) calls.Add(new($"{name}", job, target));
+        }
+
+        return [.. calls.OrderByDescending(call => call.Target.Index)];
+
+        List<Call> Unread(long number)
+        {
+            Warnings.Add($"{file} is left as it is, because line {number} is not YAML. Correct it and run Update.");
+            return [];
+        }
+    }
+
+    private string WithCommits(string text, List<Call> calls, TemplateLock? source) =>
+        calls.Aggregate(text, (edited, call) => WithCommit(edited, call, source));
+
+    private string WithCommit(string text, Call call, TemplateLock? source)
+    {
+        var (repository, commit) = (call.Repository, call.Commit);
+        if (source is null || source.Commit == TemplateLock.NoCommit || source.Commit == commit) return text;
+
+        var named = repository == TemplateLock.NoRepository ? source.Repository : repository;
+        var isSameRepository = source.Repository == TemplateLock.NoRepository
+            || source.Repository.Equals(named, StringComparison.OrdinalIgnoreCase);
+        var namesCommit = commit == TemplateLock.NoCommit || FullHash().IsMatch(commit);
+
+        // A branch, a tag or another repository is the team's choice.
+        if (!isSameRepository || !namesCommit)
+        {
+            Warnings.Add($"the workflows still call {repository} at {commit}. "
+                + $"The packages go with {source.Repository} at {source.Commit}.");
+            return text;
+        }
+
+        var uses = $"{named}/.github/workflows/{call.Workflow}.yml@{source.Commit}";
+        return text.Remove(call.Target.Index, call.Target.Length).Insert(call.Target.Index, uses);
+    }
+
+    private string WithGates(string file, string text)
+    {
+        var deployments = CallsForThisCluster(file, text).Where(call => call.Workflow == "deploy-environment");
+        foreach (var call in deployments.Where(call => ProductionGate.IsMissing(call.Name, call.Job)))
+        {
+            if (AddsGate && ProductionGate.Fits(call.Job)) text = ProductionGate.AddTo(text, call.Job);
+            else Warnings.Add(ProductionGate.Warning(Path.GetRelativePath(_top, file), call.Name));
+        }
+
+        return text;
+    }
+
+    /// <summary>Merges what Quorum has changed in a workflow of the template into the team's file of that name.</summary>
+    /// <param name="edits">Gets a result that needs a person. The team's text is then returned as it is.</param>
+    private string WithChanges(string file, string text, TemplateLock? source, List<FileEdit> edits)
+    {
+        var name = Path.GetFileName(file);
+        var template = $".github/workflows/{(name.StartsWith(Prefix, StringComparison.Ordinal) ? name[Prefix.Length..] : name)}";
+        if (CameFrom is null || source is null || !source.Files.TryGetValue(template, out var next)) return text;
+        if (!CameFrom.Files.TryGetValue(template, out var last) || CallsForThisCluster(file, text) is not [var call, ..]) return text;
+
+        var teams = text.ReplaceLineEndings("\n");
+        var (merged, isClean) = last == next
+            ? (teams, true)
+            : TextMerge.Merge(name, AsWritten(file, last, call), AsWritten(file, next, call), teams);
+        merged = merged == teams ? text : merged.ReplaceLineEndings(text.Contains('\r', StringComparison.Ordinal) ? "\r\n" : "\n");
+
+        // GitHub refuses a whole file that passes an input which the called commit does not have.
+        var callsOwnChoice = call.Commit != source.Commit;
+        var needsPerson = merged != text && (!isClean || callsOwnChoice);
+        if (needsPerson) edits.Add(new("wrote", file + TextMerge.Suffix, merged));
+        if (needsPerson || File.Exists(file + TextMerge.Suffix))
+        {
+            var path = Path.GetRelativePath(_root, file).Replace('\\', '/');
+            Warnings.Add(callsOwnChoice ? WaitingWarning(path) : TextMerge.ConflictWarning(path));
+        }
+
+        return needsPerson ? text : merged;
+    }
+
+    private static string WaitingWarning(string path) =>
+        $"{path} lacks Quorum's changes, because what it calls may not know them. They are in {path}{TextMerge.Suffix}. "
+        + "Once the workflows that it calls are of this version, copy that file over it, and delete the copy.";
+
+    /// <summary>Returns a workflow of the template as it would stand in this repository, without any edits.</summary>
+    private string AsWritten(string file, string template, Call call)
+    {
+        var text = template
+            .Replace($"uses: {TemplateLock.NoRepository}/", $"uses: {call.Repository}/", StringComparison.Ordinal)
+            .Replace($".yml@{TemplateLock.NoCommit}", $".yml@{call.Commit}", StringComparison.Ordinal);
+        return _top == _root ? text : ForTheTop(Calls(file, text).Aggregate(text, WithFolder));
+    }
+
+    private string WithFolder(string text, Call call)
+    {
+        if (call.Folder is not null || !call.TakesFolder) return text;
+
+        var input = $"folder: {JsonSerializer.Serialize(_folder)}";
+        if (Child(call.Job, "with") is YamlMappingNode { Children.Count: > 0 } with)
+            return WithFirstEntry(text, with, input);
+
+        var lineEnd = $"{text}\n".IndexOf('\n', call.Target.Index);
+        var indent = Indent(call.Job);
+        return text.Insert(lineEnd, $"\n{indent}with:\n{indent}  {input}");
+    }
+
+    private static string WithFirstEntry(string text, YamlMappingNode map, string entry)
+    {
+        var isFlow = map.Style == YamlDotNet.Core.Events.MappingStyle.Flow;
+        var separator = isFlow ? ", " : $"\n{Indent(map)}";
+        return text.Insert((int)map.Children[0].Key.Start.Index, entry + separator);
+    }
+
+    private static string Indent(YamlMappingNode map) => new(' ', (int)map.Children[0].Key.Start.Column - 1);
+
+    /// <summary>A change elsewhere in the repository shall neither start this workflow nor cancel it.</summary>
+    private string ForTheTop(string text)
+    {
+        text = NameOrGroup().Replace(text, name => $"{name.Value}{Prefix}");
+        if (text.Contains("paths", StringComparison.Ordinal)) return text;
+
+        var pattern = JsonSerializer.Serialize($"{_folder}/**");
+        return ChangeTrigger().Replace(text, trigger => $"{trigger.Value}    paths: [{pattern}]\n");
+    }
+
+    private static YamlNode? Child(YamlNode? node, string key) =>
+        node is YamlMappingNode map && map.Children.TryGetValue(key, out var child) ? child : null;
+
+    [GeneratedRegex(@"(?<repository>[\w.-]+/[\w.-]+)/\.github/workflows/"
+        + @"(?<workflow>deploy-environment|deploy-again|deploy-if-due|check-clusters|make-way|plan-change|refresh-pins)"
+        + @"\.yml@(?<commit>[\w./-]+)")]
+    private static partial Regex Reusable();
+
+    [GeneratedRegex("^[0-9a-f]{40}$")]
+    private static partial Regex FullHash();
+
+    [GeneratedRegex(@"[^\w]+")]
+    private static partial Regex NoName();
+
+    [GeneratedRegex(@"(?m)^(name|  group): (?=\w)")]
+    private static partial Regex NameOrGroup();
+
+    [GeneratedRegex(@"(?m)^  (push|pull_request):\n(?=    \w|\n|  \w)")]
+    private static partial Regex ChangeTrigger();
+
+    /// <summary>A job that calls one of Quorum's workflows.</summary>
+    /// <param name="Target">The job's <c>uses</c> in the file's text.</param>
+    private sealed record Call(string Name, YamlMappingNode Job, Match Target)
+    {
+        public string Workflow => Target.Groups["workflow"].Value;
+
+        public string Repository => Target.Groups["repository"].Value;
+
+        public string Commit => Target.Groups["commit"].Value;
+
+        /// <summary>Two workflows only start or cancel runs, and have no input "folder". GitHub refuses an unknown input.</summary>
+        public bool TakesFolder => Workflow is not ("deploy-again" or "make-way");
+
+        public string? Folder => (Child(Child(Job, "with"), "folder") as YamlScalarNode)?.Value;
+    }
+}

@@ -1,0 +1,29 @@
+using Quorum.Foundation;
+using Quorum.Provisioning.Pinning;
+using Quorum.Running;
+using Quorum.Verification;
+
+namespace Quorum.Updates;
+
+/// <summary>Writes the AMI that AWS recommends for the slots into the lock file.</summary>
+internal sealed record PinAmiCommand : Command
+{
+    public override Effect Effect => Effect.ChangesThisMachine;
+
+    public override Task<StageOutcome> RunAsync(CommandRun run) => PinAsync(run, write: true);
+
+    public override async Task<StageOutcome> PreviewAsync(CommandRun run)
+    {
+        if (!await run.Context.IsLocalCloudDownAsync(run.Cancellation)) return await PinAsync(run, write: false);
+
+        const string why = "the embedded AWS does not run, so it cannot be asked";
+        return StageOutcome.Planned(Name, $"would write the recommended AMI: {why}");
+    }
+
+    private static async Task<StageOutcome> PinAsync(CommandRun run, bool write)
+    {
+        await run.Context.CheckAccountOnAwsAsync(run.Progress, run.Cancellation);
+        var pinner = new AmiPinner(run.Context.Aws.Ssm, run.Context.Clock);
+        return await pinner.RunAsync(run.Settings, run.Cancellation, write);
+    }
+}

@@ -1,0 +1,54 @@
+using System.Text.Json;
+using System.Text.RegularExpressions;
+using Quorum.Foundation;
+
+namespace Quorum.Updates;
+
+/// <summary>
+/// What one version of Quorum writes into a repository. The packages carry their lock, and a repository keeps the lock
+/// that its files came from. With both, <see cref="Update"/> can tell the team's edits from Quorum's.
+/// </summary>
+/// <param name="Repository">Where the reusable workflows are on GitHub, as owner/name.</param>
+/// <param name="Commit">The commit of these workflows.</param>
+/// <param name="Files">The text of each file by its path, with LF line ends.
+/// In a workflow, placeholders stand for the repository and the commit, so that a new commit does not look like an edit.</param>
+internal sealed partial record TemplateLock(string Repository, string Commit, Dictionary<string, string> Files)
+{
+    public const string InRepository = ".nuke/template.lock.json";
+
+    /// <summary>These placeholders are in the workflows where Quorum was not packed from a clone of GitHub.</summary>
+    public const string NoRepository = "OWNER/REPOSITORY", NoCommit = "COMMIT";
+
+    /// <summary>The release that wrote the first lock files. They say 1.0.0, as its packages did.</summary>
+    private static readonly Version FirstWithALock = new(1, 1, 0);
+
+    /// <summary>A workflow's place and its calls differ from team to team, so it is not copied as other files are.</summary>
+    public static bool IsWorkflow(string path) => path.StartsWith(".github/workflows/", StringComparison.Ordinal);
+
+    /// <summary>Returns the release that the files come from.</summary>
+    public Version Release()
+    {
+        var written = Number().Match(Files.GetValueOrDefault("Directory.Build.props", ""));
+        return Version.TryParse(written.Value, out var release) && release > FirstWithALock ? release : FirstWithALock;
+    }
+
+    /// <exception cref="StageException">The file is damaged.</exception>
+    public static TemplateLock Read(string file)
+    {
+        try
+        {
+            var text = File.ReadAllText(file);
+            var read = JsonSerializer.Deserialize<TemplateLock>(text, JsonFormats.Strict);
+            return read ?? throw new JsonException("It is empty.");
+        }
+        catch (JsonException error)
+        {
+            throw new StageException(
+                $"{file} cannot be read, so nothing was changed: {error.Message}",
+                $"restore the file from git, then {Advice.Again}");
+        }
+    }
+
+    [GeneratedRegex(@"(?<=<QuorumVersion>)[0-9.]+")]
+    private static partial Regex Number();
+}

@@ -1,0 +1,46 @@
+using Quorum.Foundation;
+
+namespace Quorum.Updates;
+
+/// <summary>Brings Quorum's changes of a file together with a team's edits of it.</summary>
+internal static class TextMerge
+{
+    /// <summary>A result that needs a person is written beside the team's file, with this at the end of its name.</summary>
+    public const string Suffix = ".merge";
+
+    public static string ConflictWarning(string path)
+    {
+        var merged = path + Suffix;
+        return $"{path} is as you left it, because Quorum changed the same lines. "
+            + $"Resolve the marked lines in {merged}, copy the result into {path}, and delete {merged}.";
+    }
+
+    public static (string Text, bool IsClean) Merge(string path, string last, string next, string teams)
+    {
+        var folder = Directory.CreateTempSubdirectory("quorum-update-").FullName;
+        try
+        {
+            File.WriteAllText(Path.Combine(folder, "quorum"), next);
+            File.WriteAllText(Path.Combine(folder, "before"), last);
+            File.WriteAllText(Path.Combine(folder, "yours"), teams);
+
+            // Git's own files are lists, so they can take the lines of both sides. The team's come last, and so win.
+            string[] both = path.StartsWith(".git", StringComparison.Ordinal) ? ["--union"] : [];
+            var conflicts = Git.Run(folder, ["merge-file", .. both, "quorum", "before", "yours"]);
+
+            // Git's exit code counts the conflicts up to 127. Anything else is a failure.
+            if (conflicts is null or < 0 or > 127)
+            {
+                throw new StageException(
+                    $"git could not merge your edits of {path} with Quorum's, so nothing was changed.",
+                    $"check that git --version works, then {Advice.Again}");
+            }
+
+            return (File.ReadAllText(Path.Combine(folder, "quorum")), conflicts == 0);
+        }
+        finally
+        {
+            Directory.Delete(folder, recursive: true);
+        }
+    }
+}

@@ -1,0 +1,147 @@
+using System.Text.RegularExpressions;
+using Quorum.Documentation;
+using Quorum.Foundation;
+
+namespace Quorum.Updates;
+
+/// <summary>
+/// Brings the files that the template wrote to the packages' version, and keeps what the team has edited.
+/// </summary>
+/// <param name="packaged">The folder with the packages' lock files. Null means the one beside the build.</param>
+internal sealed partial class Update(string root, string? packaged = null)
+{
+    /// <summary>A repository without a lock file comes from this release.</summary>
+    private static readonly Version WithoutALock = new(1, 0, 0);
+
+    private readonly string _packaged = packaged ?? Path.Combine(AppContext.BaseDirectory, "template");
+
+    private string PackagesLock => Path.Combine(_packaged, "template.lock.json");
+
+    /// <summary>The first repositories have no lock file. Their files came from this one.</summary>
+    private string FirstLock => Path.Combine(_packaged, "first.lock.json");
+
+    /// <summary>The first lock files have no workflows. This one has them as those releases wrote them.</summary>
+    private string FirstWorkflows => Path.Combine(_packaged, "first-workflows.lock.json");
+
+    private string OwnLock => At(TemplateLock.InRepository);
+
+    private bool IsBehind => !File.Exists(OwnLock) || Read(OwnLock) != Read(PackagesLock);
+
+    /// <summary>Warns when Update has work to do. Every other command calls this at its start.</summary>
+    public void Remind(TextWriter errors)
+    {
+        if (!File.Exists(PackagesLock)) return;
+
+        var update = Advice.To("Update");
+        if (IsBehind)
+        {
+            errors.WriteLine(
+                $"Warning: build.sh and the workflows are from another version of Quorum. Run {update} now.");
+        }
+        else if (new CallerWorkflows(root).AreMisplaced)
+        {
+            errors.WriteLine($"Warning: GitHub does not run the workflows of a subfolder. Run {update} to move them.");
+        }
+    }
+
+    public StageOutcome Run(bool dryRun)
+    {
+        if (!File.Exists(PackagesLock))
+        {
+            throw new StageException(
+                "This build runs on Quorum's sources, not on its packages.", "git pull updates a clone");
+        }
+
+        var next = TemplateLock.Read(PackagesLock);
+        var last = TemplateLock.Read(File.Exists(OwnLock) ? OwnLock : FirstLock);
+        var release = File.Exists(OwnLock) ? last.Release() : WithoutALock;
+        var workflows = new CallerWorkflows(root)
+        {
+            AddsGate = release < ProductionGate.BroughtBy,
+            CameFrom = last.Files.Keys.Any(TemplateLock.IsWorkflow) ? last : TemplateLock.Read(FirstWorkflows),
+        };
+        List<FileEdit> edits = [.. TemplateEdits(last, next), .. workflows.Edits(next)];
+
+        // The lock file is written last, so that a run that ends early can be repeated.
+        if (IsBehind) edits.Add(new(File.Exists(OwnLock) ? "updated" : "added", OwnLock, Read(PackagesLock)));
+        if (!dryRun) edits.ForEach(edit => edit.Apply());
+
+        var warnings = next.Files.Keys
+            .Where(path => !TemplateLock.IsWorkflow(path) && IsInConflict(path, edits))
+            .Select(TextMerge.ConflictWarning)
+            .Concat(workflows.Warnings)
+            .Select(warning => KeyValuePair.Create(StageOutcome.Warning, warning));
+        var outcome = Outcome(edits, dryRun).With([.. warnings]);
+
+        var steps = Changelog.Packaged.Steps(after: release, upTo: next.Release()).ToList();
+        return steps.Count == 0 ? outcome : WithSteps(outcome, steps);
+    }
+
+    private static StageOutcome WithSteps(StageOutcome outcome, List<string> steps)
+    {
+        foreach (var step in steps) outcome = outcome.Advising($"once, {step}");
+        return outcome.Advising($"to read these steps again, and what is new: {Advice.Docs("changelog")}");
+    }
+
+    private IEnumerable<FileEdit> TemplateEdits(TemplateLock last, TemplateLock next) =>
+        next.Files.Where(file => !TemplateLock.IsWorkflow(file.Key))
+            .Select(file => Edit(file.Key, last.Files.GetValueOrDefault(file.Key), file.Value))
+            .OfType<FileEdit>();
+
+    private bool IsInConflict(string path, List<FileEdit> edits)
+    {
+        var merged = At(path) + TextMerge.Suffix;
+        return File.Exists(merged) || edits.Any(edit => edit.File == merged);
+    }
+
+    private StageOutcome Outcome(List<FileEdit> edits, bool dryRun)
+    {
+        if (edits.Count == 0) return StageOutcome.Unchanged(nameof(Update), "there is nothing to update");
+
+        var byVerb = edits.GroupBy(edit => edit.Verb, edit => Path.GetRelativePath(root, edit.File).Replace('\\', '/'));
+        var summary = string.Join("; ", byVerb.Select(files => $"{files.Key} {Words.List(files)}"));
+        if (dryRun) return StageOutcome.Planned(nameof(Update), $"would have {summary}");
+
+        return StageOutcome.Changed(nameof(Update), summary)
+            .Advising($"git diff shows each change; then {Advice.Plan}");
+    }
+
+    /// <param name="last">The text that the team's file came from, or null if the file is new in this version.</param>
+    private FileEdit? Edit(string path, string? last, string next)
+    {
+        var file = At(path);
+
+        // A file that the team has deleted stays deleted.
+        if (!File.Exists(file)) return last is null ? Written("added", file, next) : null;
+
+        // The version is always the team's choice, and must not count as an edit.
+        var teams = Read(file);
+        var version = VersionElement().Match(teams);
+        if (version.Success)
+        {
+            last = VersionElement().Replace(last ?? "", _ => version.Value);
+            next = VersionElement().Replace(next, _ => version.Value);
+        }
+
+        if (teams == next || last == next) return null;
+        if (teams == last) return Written("updated", file, next);
+
+        var (merged, isClean) = TextMerge.Merge(path, last ?? "", next, teams);
+        if (!isClean) return Written("wrote", file + TextMerge.Suffix, merged);
+
+        return merged == teams ? null : Written("kept your edits in the new", file, merged);
+
+        FileEdit Written(string verb, string to, string text)
+        {
+            var isPowerShell = path.EndsWith(".ps1", StringComparison.Ordinal);
+            return new(verb, to, isPowerShell ? text.ReplaceLineEndings("\r\n") : text);
+        }
+    }
+
+    private string At(string path) => Path.GetFullPath(path, root);
+
+    private static string Read(string file) => File.ReadAllText(file).Replace("\r\n", "\n", StringComparison.Ordinal);
+
+    [GeneratedRegex("<QuorumVersion>.*</QuorumVersion>")]
+    private static partial Regex VersionElement();
+}

@@ -1,0 +1,16 @@
+using Quorum.Foundation;
+using Quorum.Running;
+
+namespace Quorum.Updates;
+
+/// <summary>Brings the repository's files to a changed <c>QuorumVersion</c>.</summary>
+internal sealed record UpdateCommand(string Root) : Command
+{
+    public override Effect Effect => Effect.ChangesThisMachine;
+
+    public override Task<StageOutcome> PreviewAsync(CommandRun run) =>
+        Task.FromResult(new Update(Root).Run(dryRun: true));
+
+    public override Task<StageOutcome> RunAsync(CommandRun run) =>
+        Task.FromResult(new Update(Root).Run(dryRun: false));
+}

@@ -1,0 +1,32 @@
+using Quorum.Foundation;
+using Quorum.Images;
+using Quorum.Rollout.Rules;
+using Quorum.Settings;
+using Quorum.Verification;
+
+namespace Quorum.Pipeline;
+
+/// <summary>What <c>--skip-rules</c> may name: rules of the roll, and checks that a deployment makes before it changes anything.</summary>
+public static class SkippableRules
+{
+    /// <summary>Takes a snapshot before a version change. No rule of the roll, but left out and recorded in the same way.</summary>
+    public const string SnapshotBeforeUpgrade = "snapshot-before-upgrade";
+
+    /// <summary>What the Upgrade Assistant calls critical before a new major version. Indices that are too old are never skipped.</summary>
+    public const string UpgradeAssistant = "upgrade-assistant";
+
+    public static IReadOnlyList<string> Names { get; } =
+    [
+        .. AllRules.InOrder.Where(rule => rule.CanBeSwitchedOff).Select(rule => rule.Name)
+            .Append(SnapshotBeforeUpgrade)
+            .Append(UpgradeAssistant)
+            .Append(ImageSignature.Rule)
+            .Concat(Preflight.Names)
+            .Order(StringComparer.Ordinal),
+    ];
+
+    public static IEnumerable<InputProblem> Problems(QuorumSettings settings) => settings.SkipRules
+        .Except(Names)
+        .Order(StringComparer.Ordinal)
+        .Select(name => new InputProblem("SkipRules", name, $"no rule that can be switched off; there are: {string.Join(", ", Names)}"));
+}

@@ -1,0 +1,116 @@
+using System.Text;
+using Quorum.Cluster.Deployments;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Images;
+using Quorum.Rollout;
+using Quorum.Secrets;
+
+namespace Quorum.Pipeline;
+
+/// <summary>
+/// Refuses a version change that the cluster does not survive. Every stage and every preview asks here, so that none promises what another
+/// refuses. Looks once per run.
+/// </summary>
+public sealed class UpgradeCheck(StageContext context)
+{
+    private IReadOnlyList<string>? _running;
+    private bool _areOfKeptVolumes;
+
+    private string Wanted => context.Settings.ElasticsearchVersion;
+
+    /// <summary>The version alone: needs no cluster, so it is also asked of an embedded AWS that does not run.</summary>
+    /// <exception cref="StageException">It has a known problem.</exception>
+    public void RequireVersion() => context.Settings.KnownVersions.Require([], Wanted, context.Settings.AllowVersions);
+
+    /// <summary>The step from what runs now, before anything is built, pushed or rolled.</summary>
+    /// <returns>The step, for the stage's outcome.</returns>
+    /// <exception cref="StageException">The step is refused.</exception>
+    public async Task<KeyValuePair<string, string>> RequireAsync(CancellationToken cancellation)
+    {
+        var running = await RunningAsync(cancellation);
+        var allowed = context.Settings.KnownVersions.Require(running, Wanted, context.Settings.AllowVersions);
+        RequireASnapshotToBePossible(running);
+
+        var byName = allowed.Count == 0 ? "" : $", allowed by name: {string.Join(", ", allowed)}";
+        return new("upgrade", $"{(running.Count == 0 ? "none runs" : string.Join(" and ", running))} → {Wanted}{byName}");
+    }
+
+    /// <summary>Before a new major version: all that the cluster holds must start with it. Asked before anything is stopped.</summary>
+    /// <param name="use">A preview asks as the user that may only look.</param>
+    /// <returns>What was found, in a sentence; null when the major version stays or has been begun.</returns>
+    /// <exception cref="StageException">Something has to be done first; all of it at once.</exception>
+    public async Task<string?> RequireDataAsync(ProvisionedCluster cluster, ClusterUse use, CancellationToken cancellation)
+    {
+        var major = ElasticsearchVersion.Parse(Wanted).Major;
+        var running = await RunningAsync(cancellation);
+        if (running.Count == 0 || running.Any(version => ElasticsearchVersion.Parse(version).Major >= major)) return null;
+        UpgradeObstacles found;
+        try
+        {
+            found = await UpgradeObstacles.ReadAsync(await cluster.ClientAsync(use, cancellation), major, cancellation);
+        }
+        catch (ElasticsearchException away)
+        {
+            throw new StageException(
+                $"Whether the data survives the upgrade to {Wanted} cannot be read: {away.Message}",
+                $"{Advice.Status} shows the cluster; run again when it answers",
+                away);
+        }
+        var skipped = context.Settings.SkipRules.Contains(SkippableRules.UpgradeAssistant);
+        List<UpgradeObstacle> refused = [.. found.Indices, .. skipped ? [] : found.Critical];
+        if (refused.Count == 0) return $"every index starts with {major}.x{(found.Unread is null ? "" : $"; {found.Unread}")}";
+        var skip = found.Indices.Count > 0
+            ? ""
+            : $"; or continue without the Assistant: {Advice.Again.With("--skip-rules", SkippableRules.UpgradeAssistant)}";
+        throw new StageException(
+            $"The data does not survive the upgrade to {Wanted}; nothing was stopped. "
+                + string.Join(Environment.NewLine, refused.Select(each => each.What)),
+            string.Join(Environment.NewLine, refused.Select(each => each.WayOut).Distinct()) + skip);
+    }
+
+    /// <summary>The same questions as a checklist, none of which stops the next; empty when the version stays and has no problem.</summary>
+    /// <param name="cluster">Null when nothing is provisioned.</param>
+    public async Task<string> ChecklistAsync(ProvisionedCluster? cluster, CancellationToken cancellation)
+    {
+        var list = new StringBuilder();
+        await AskAsync(async () => (await RequireAsync(cancellation)).Value);
+        if (cluster is not null) await AskAsync(() => RequireDataAsync(cluster, ClusterUse.Smoke, cancellation));
+        return list.ToString();
+
+        async Task AskAsync(Func<Task<string?>> question)
+        {
+            try
+            {
+                if (await question() is { } answer) list.AppendLine($"[OK] {answer}");
+            }
+            catch (StageException refused)
+            {
+                list.AppendLine($"[NG] {refused}");
+            }
+        }
+    }
+
+    /// <summary>Returns the versions that the slots run. After a <c>Destroy</c>, those that wrote the kept volumes count.</summary>
+    internal async Task<IReadOnlyList<string>> RunningAsync(CancellationToken cancellation)
+    {
+        if (_running is not null) return _running;
+
+        var running = await context.DeployedImages.VersionsAsync(cancellation);
+        if (running.Count > 0) return _running = running;
+
+        _areOfKeptVolumes = true;
+        return _running = (await context.Deployed.ReadAsync(cancellation)).KeptVersions ?? [];
+    }
+
+    private void RequireASnapshotToBePossible(IReadOnlyList<string> versions)
+    {
+        var isSkipped = context.Settings.SkipRules.Contains(SkippableRules.SnapshotBeforeUpgrade);
+        if (!_areOfKeptVolumes || isSkipped || versions is not [var kept] || kept == Wanted) return;
+
+        throw new StageException(
+            $"The kept volumes have the data of Elasticsearch {kept}. {Wanted} would change them without a snapshot, because no node runs.",
+            $"start the cluster as it was: {Advice.Again.With("--elasticsearch-version", kept)}; then deploy {Wanted}\n"
+                + $"or go without a way back: {Advice.Again.With("--skip-rules", SkippableRules.SnapshotBeforeUpgrade)}");
+    }
+}

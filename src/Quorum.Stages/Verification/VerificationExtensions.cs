@@ -1,0 +1,40 @@
+using Quorum.Foundation;
+using Quorum.Pipeline;
+using Quorum.Roll;
+using Quorum.Settings;
+
+namespace Quorum.Verification;
+
+/// <summary>Gives a run the checks of the account and of the version.</summary>
+internal static class VerificationExtensions
+{
+    extension(StageContext context)
+    {
+        public UpgradeCheck Versions => context.Part(() => new UpgradeCheck(context));
+
+        /// <summary>Checks whose account the credentials belong to, once in a run.</summary>
+        /// <returns>A fact for the stage's outcome.</returns>
+        /// <exception cref="StageException">It is not the account that the settings name.</exception>
+        public async Task<KeyValuePair<string, string>> CheckAccountAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
+        {
+            var account = context.Part(() => new CheckedAccount());
+            if (account.Fact is { } known) return known;
+
+            var caller = await VerifyReader.ReadCallerAsync(context.Aws, context.Settings, cancellation);
+            var skipped = RollPolicies.For(context.Settings).SkipRules;
+            account.Fact = Preflight.Require(caller, Preflight.BeforeTheFirstChange, skipped, progress);
+            return account.Fact.Value;
+        }
+
+        /// <summary>Checks the account only on AWS. The embedded AWS has one account, and may be down in a dry run.</summary>
+        public async Task CheckAccountOnAwsAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
+        {
+            if (context.Settings.Cloud == CloudKind.Aws) await context.CheckAccountAsync(progress, cancellation);
+        }
+    }
+
+    private sealed class CheckedAccount
+    {
+        public KeyValuePair<string, string>? Fact { get; set; }
+    }
+}

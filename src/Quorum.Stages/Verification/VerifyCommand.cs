@@ -1,0 +1,84 @@
+using Quorum.Clients.Aws;
+using Quorum.Clients.Internet;
+using Quorum.Cluster;
+using Quorum.Cluster.Deployments;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Images;
+using Quorum.Pipeline;
+using Quorum.Running;
+using Quorum.Secrets;
+using Quorum.Smoke;
+
+namespace Quorum.Verification;
+
+/// <summary>
+/// Checks what a deployment needs, with the rights of the task execution role. It tries the log and the snapshot
+/// repositories, which changes nothing of the cluster. So it may run beside a roll.
+/// </summary>
+internal sealed record VerifyCommand : Command
+{
+    public override Effect Effect => Effect.Reads;
+
+    /// <exception cref="StageException">
+    /// A condition does not hold. The evidence is the <see cref="VerifyResult"/>.
+    /// </exception>
+    public override Task<StageOutcome> RunAsync(CommandRun run) => VerifyAsync(run, writes: true);
+
+    /// <summary>Writes neither to the log nor to a repository, and leaves those checks out.</summary>
+    public override Task<StageOutcome> PreviewAsync(CommandRun run) => VerifyAsync(run, writes: false);
+
+    private async Task<StageOutcome> VerifyAsync(CommandRun run, bool writes)
+    {
+        var context = run.Context;
+        var cluster = await run.AnnounceDeployedClusterAsync();
+        run.Progress.Report(new("conditions", "reading"));
+        var started = context.Clock.Now;
+
+        foreach (var line in BackupCheck.WritePolicies(context.Settings.Infra, context.Artifacts)) run.Output.Say(line);
+
+        var running = await context.DeployedImages.VersionsAsync(run.Cancellation);
+        var client = running.Count == 0 ? null : await ConnectAsync(cluster, run.Cancellation);
+        using var downloads = new HttpClient(Wire.Through(CaBundle.Handler()));
+        var reader = new VerifyReader(context.Aws, context.Settings, cluster.Infra, downloads, context.Clock);
+        var facts = await reader.ReadAsync(running, client, writes, run.Cancellation);
+        var stack = await context.Provisioning().ReadAsync(context.Settings, run.Cancellation);
+        facts = facts with { ForeignRules = await reader.ForeignRulesAsync(stack.Graph, run.Cancellation) };
+
+        var result = VerifyResult.Of(facts, VerifyChecks.All, run.Progress, started, context.Clock.Now - started);
+        var outcome = await cluster.Spot.WarnAsync(Judge(result), run.Cancellation);
+        if (client is not null)
+        {
+            var accounts = new ClusterAccounts(cluster.Secrets.Store, cluster.Secrets.Names, client);
+            outcome = await WideLogins.AddToAsync(outcome, accounts, run.Cancellation);
+        }
+
+        run.Results.Keep(result);
+        return outcome;
+    }
+
+    /// <summary>Returns null while no slot has an instance.</summary>
+    private static async Task<ElasticsearchClient?> ConnectAsync(
+        ProvisionedCluster cluster, CancellationToken cancellation)
+    {
+        var nodes = await cluster.NodesAsync(cancellation);
+        if (nodes.Count == 0) return null;
+
+        var login = await cluster.LoginAsync(ClusterUse.Deploy, cancellation);
+        return cluster.Connect(login, nodes);
+    }
+
+    private StageOutcome Judge(VerifyResult result)
+    {
+        result.Require($"{result.Names(Verdict.Fail).Count()} of {result.Checks.Count} conditions do not hold");
+
+        var passed = result.Names(Verdict.Pass).Count();
+        if (passed == 0)
+            throw new StageException("Verify could check nothing.", $"{Advice.ProvisionInfra}, then Verify");
+
+        var skipped = result.Names(Verdict.Skip).Count();
+        var summary = skipped == 0 ? $"{passed} conditions hold" : $"{passed} conditions hold, {skipped} not checked";
+        var facts = result.Checks.Select(check => (check.Name, $"{check.Mark} {check.Evidence}"));
+        return StageOutcome.Unchanged(Name, summary, [.. facts]);
+    }
+}

@@ -1,0 +1,172 @@
+using Quorum.Capacity;
+using Quorum.Elasticsearch;
+
+namespace Quorum.Tests.Capacity;
+
+/// <summary>Series are in percent of the tier's disks, by the day; the present is day 0.</summary>
+public sealed class GrowthTests
+{
+    private const int Seeds = 40, Low = 85;
+    private const double Percent = 3 * 500.0 * (1L << 30) / 100, Noise = 0.15;
+
+    private static readonly Dictionary<string, Func<Random, Series>> Growing = new()
+    {
+        ["steady"] = random => Steady(random),
+        ["steady for two days"] = random => Steady(random) with { Days = 2 },
+        ["gaps"] = random => WithGaps(random, Steady(random)),
+        ["step up"] = random => WithStep(Steady(random), random.Between(0.1, 6.9), random.Between(5, 30), rampDays: random.Between(0, 0.5)),
+        ["step down"] = random => WithStep(Steady(random), random.Between(0.1, 6.9), -random.Between(5, 20)),
+        ["step in three days of data"] = random => WithStep(Steady(random), random.Between(0.1, 2.9), 20) with { Days = 3 },
+        ["daily sawtooth on growth"] = random => WithTeeth(random, Steady(random), days: 1),
+        ["sawtooth of 31 hours on growth"] = random => WithTeeth(random, Steady(random), days: 31 / 24.0),
+        ["sawtooth of three days on growth"] = random => WithTeeth(random, Steady(random), days: 3),
+        ["weekly sawtooth on growth"] = random => WithTeeth(random, Steady(random), days: 7) with { Days = 15 },
+        ["sawtooth, step and gaps on growth"] = random =>
+            WithGaps(random, WithStep(WithTeeth(random, Steady(random), days: 1), random.Between(1, 6), 15)),
+        ["stairs, as in a warm tier"] = random => new(Stairs(random.Between(0.5, 1), random.NextDouble())),
+        ["idle weekends"] = random => new(Weekdays(random.Between(0, 7))) { Days = 15 },
+        ["growth that began a week ago"] = _ => new(day => 50 + Math.Max(day, -7)) { Days = 15 },
+    };
+
+    // Close to the watermark, where a little growth would warn.
+    private static readonly Dictionary<string, Func<Random, Series>> Level = new()
+    {
+        ["flat"] = _ => new(_ => 84),
+        ["flat with gaps"] = random => WithGaps(random, new(_ => 84)),
+        ["flat with a step"] = random => WithStep(new(_ => 83), random.Between(0.1, 6.9), 30),
+        ["shrinking"] = _ => new(day => 75 - day),
+        ["daily sawtooth"] = random => WithTeeth(random, new(_ => 82), days: 1),
+        ["daily sawtooth for two days"] = random => WithTeeth(random, new(_ => 80), days: 1) with { Days = 2 },
+        ["daily sawtooth with gaps"] = random => WithGaps(random, WithTeeth(random, new(_ => 82), days: 1)),
+        ["sawtooth of any length up to three days"] = random => WithTeeth(random, new(_ => 80), random.Between(0.2, 3)),
+        ["sawtooth of any length up to a week"] = random => WithTeeth(random, new(_ => 80), random.Between(3, 7)) with { Days = 15 },
+        ["sawtooth of five days in the first week"] = random => WithTeeth(random, new(_ => 80), days: 5),
+        ["sawtooth of rollovers by size"] = UnevenTeeth,
+    };
+
+    public static TheoryData<string> GrowingShapes => [.. Growing.Keys];
+
+    public static TheoryData<string> LevelShapes => [.. Level.Keys];
+
+    [Theory]
+    [MemberData(nameof(GrowingShapes))]
+    public void Forecast_OfAGrowingTier_IsWithinATenthOfTheTrueDay(string shape) => Assert.All(Enumerable.Range(1, Seeds), seed =>
+    {
+        var random = new Random(seed);
+        var series = Growing[shape](random);
+        var trueDay = Enumerable.Range(0, 365 * 24).Select(hour => hour / 24.0).First(day => series.Used(day) >= Low);
+
+        Assert.InRange(Tell(series, random).DaysToLowWatermark ?? -1, 0.9 * trueDay, 1.1 * trueDay);
+    });
+
+    [Theory]
+    [MemberData(nameof(LevelShapes))]
+    public void Forecast_OfATierThatDoesNotGrow_DoesNotWarn(string shape) => Assert.All(Enumerable.Range(1, Seeds), seed =>
+    {
+        var random = new Random(seed);
+
+        var room = Tell(Level[shape](random), random);
+
+        Assert.True(room is { IsKnown: true, IsUrgent: false }, room.Lines[0]);
+    });
+
+    [Theory]
+    [InlineData(73, true)]
+    [InlineData(70, false)]
+    public void Forecast_OfASawtoothOnGrowth_WarnsUnder14Days(int peak, bool isUrgent) =>
+        Assert.Equal(isUrgent, Tell(new(day => peak + day - 8 * (1 - Fraction(day + 0.99))), new(1)).IsUrgent);
+
+    [Fact]
+    public void Forecast_AfterALargeDeletion_SaysThatItMayRepeat()
+    {
+        var room = Tell(WithStep(new(day => 75 + day), daysAgo: 3, -6), new(1));
+
+        Assert.Equal("data: 75 % used, +1.0 % a day; the low watermark in 10 days, unless data is deleted again", room.Lines[0]);
+        Assert.False(room.IsUrgent);
+    }
+
+    [Fact]
+    public void Forecast_WithUnderTwoDaysOfData_SaysSo() => Assert.Equal(
+        ["data: 40 % used; no forecast: it needs 2 days of data, and has 47 hours of the last week"],
+        Tell(new(day => 40 + 10 * day) { Days = 47 / 24.0 }, new(1)).Lines);
+
+    [Fact]
+    public void Fit_OfAnyValuesAndGaps_GivesAFiniteGrowth() => Assert.All(Enumerable.Range(1, 200), seed =>
+    {
+        var random = new Random(seed);
+        var (gaps, most) = (random.NextDouble(), random.Next(2) * random.Next());
+        double[] hours =
+            [.. Enumerable.Range(0, random.Next(400)).Select(_ => random.NextDouble() < gaps ? double.NaN : random.Next(most))];
+
+        if (Growth.Fit(hours) is { } growth) Assert.True(double.IsFinite(growth.PerDay) && growth.DaysUntil(1e9, 1e8) > 0);
+    });
+
+    private static TierRoom Tell(Series series, Random random)
+    {
+        double[] hours =
+        [
+            .. from ago in Enumerable.Range(0, Growth.HistoryHours).Reverse()
+               let day = -ago / 24.0
+               select ago >= Math.Round(series.Days * 24) || series.IsGap(day)
+                   ? double.NaN
+                   : (series.Used(day) + random.Between(-Noise, Noise)) * Percent,
+        ];
+        SlotDisk[] disks =
+            [.. "abc".Select(zone => new SlotDisk(TierTests.Slot($"es-{zone}1"), 100 * Percent / 3, series.Used(0) * Percent / 3))];
+        return TierForecast.From(new("data", disks, [], DiskWatermark.Parse(null)), hours).Tell(hasGroups: false, _ => "");
+    }
+
+    private static Series Steady(Random random)
+    {
+        var (now, rate) = (random.Between(35, 55), random.Between(0.6, 1.2));
+        return new(day => now + rate * day);
+    }
+
+    private static Series WithStep(Series series, double daysAgo, double height, double rampDays = 0) => series with
+    {
+        Used = day => series.Used(day) - height * Math.Clamp((-daysAgo - day) / (rampDays + 1e-9), 0, 1),
+    };
+
+    /// <summary>The peaks lie on the series.</summary>
+    private static Series WithTeeth(Random random, Series series, double days)
+    {
+        var (height, phase) = (random.Between(5, 15), random.NextDouble());
+        return series with { Used = day => series.Used(day) - height * (1 - Fraction(day / days + phase)) };
+    }
+
+    /// <summary>One of up to a day and a half, and every tenth hour.</summary>
+    private static Series WithGaps(Random random, Series series)
+    {
+        var (start, days) = (-random.Between(0, 7), random.Between(0.2, 1.5));
+        return series with { IsGap = day => (day >= start && day < start + days) || random.Next(10) == 0 };
+    }
+
+    /// <summary>Each tooth is as high as the others, and takes from one to three days.</summary>
+    private static Series UnevenTeeth(Random random)
+    {
+        List<double> drops = [random.Between(0.1, 1)];
+        while (drops[^1] > -16) drops.Add(drops[^1] - random.Between(1, 3));
+        return new(day => drops.Zip(drops.Skip(1)).Where(tooth => tooth.Second <= day)
+            .Select(tooth => 68 + 12 * (day - tooth.Second) / (tooth.First - tooth.Second)).First());
+    }
+
+    private static Func<double, double> Stairs(double height, double phase) => day => 50 + height * Math.Floor(day + phase);
+
+    private static Func<double, double> Weekdays(double phase) =>
+        day => 45 + 5 * Math.Floor((day + phase) / 7) + Math.Min(5, 7 * Fraction((day + phase) / 7));
+
+    private static double Fraction(double number) => number - Math.Floor(number);
+
+    /// <param name="Used">Also in the future, which gives the true day.</param>
+    private sealed record Series(Func<double, double> Used)
+    {
+        public double Days { get; init; } = 7;
+
+        public Func<double, bool> IsGap { get; init; } = _ => false;
+    }
+}
+
+file static class Chance
+{
+    public static double Between(this Random random, double least, double most) => least + (most - least) * random.NextDouble();
+}

@@ -1,0 +1,143 @@
+using Quorum.ApiModels;
+using Quorum.Capacity;
+using Quorum.Clients.Aws;
+using Quorum.Elasticsearch;
+using Quorum.Provisioning;
+using Tier = Quorum.Capacity.Tier;
+
+namespace Quorum.Tests.Capacity;
+
+public sealed class TierTests
+{
+    private const double GiB = 1L << 30;
+
+    private static readonly DiskWatermark Default = DiskWatermark.Parse(null);
+
+    /// <param name="name">It ends with the zone's letter and a number.</param>
+    internal static SlotOutputs Slot(string name, params string[] roles) => new()
+    {
+        Name = name,
+        Zone = $"{name[^2]}",
+        MasterEligible = false,
+        Roles = roles,
+        InstanceType = "",
+        VolumeId = "",
+        AutoScalingGroup = "",
+        HostName = "",
+    };
+
+    [Theory]
+    [InlineData("master; data ingest", "data 3")]
+    [InlineData("data_hot data_content; data_warm; data_frozen; master", "hot 3, warm 3")]
+    [InlineData("data_content; data_hot", "hot 3, content 3")]
+    [InlineData("data; data_cold", "data 3, cold 6")]
+    public void Tiers_OfGroups_AreEachNamedOnce(string groups, string expected)
+    {
+        SlotOutputs[] slots =
+            [.. groups.Split("; ").SelectMany((roles, group) => "abc".Select(zone => Slot($"es-{zone}{group}", roles.Split(' '))))];
+
+        Assert.Equal(expected, string.Join(", ", Tiers(slots, 500, 40).Select(tier => $"{tier.Name} {tier.Disks.Count}")));
+    }
+
+    [Fact]
+    public void Tier_WithASlotThatIsAway_IsLeftOut() =>
+        Assert.Empty(Tier.Of(Infra(Three()), [new("es-a1", 100, 50), new("es-b1", 100, 50), new("es-c1")], Default));
+
+    [Fact]
+    public void Tier_BeingReshaped_HasTheDataButNotTheRoomOfLeavingSlots()
+    {
+        SlotOutputs[] slots = [.. Three(), .. "abc".Select(zone => Slot($"es-{zone}2") with { Leaving = true })];
+
+        var tier = Tier.Of(Infra(slots) with { KeptVolumes = [Slot("es-a3")] }, Stats(slots, 100, 20), Default).Single();
+
+        Assert.Equal((120 * GiB, 300 * GiB), (tier.Used, tier.Size));
+        Assert.Contains("es-a3", tier.Slots);
+    }
+
+    [Fact]
+    public void Sum_OfSlotsThatJoinLeaveAndFallSilent_CountsEachWhileItIsThere()
+    {
+        const double none = double.NaN;
+
+        var sum = Tier.Sum(
+            [[none, 6, 4, 1, none, none], [none, none, 2, 5, 6, 6], [none, 3, none, 3, 3, 3], [none, none, none, none, none, none]]);
+
+        Assert.Equal([none, 9, none, 9, 9, 9], sum);
+    }
+
+    /// <summary>The same bytes, before and after the change that was advised.</summary>
+    [Theory]
+    [InlineData(
+        500, 61,
+        "data: 61 % used, +0.8 % a day; the low watermark in 30 days",
+        "  → VolumeSize 500 → 750: 750 GiB, no restart",
+        "data: too full to rebuild a lost zone's copies (over 57 %)")]
+    [InlineData(
+        750, 61 / 1.5,
+        "data: 41 % used, +0.5 % a day; the low watermark in 83 days",
+        "data: too full to rebuild a lost zone's copies (over 57 %) in 30 days")]
+    public void Lines_OfAGrowingTier_FollowItsVolumes(int gib, double percent, params string[] expected) =>
+        Assert.Equal(expected, Tell(Tiers(Three(), gib, percent).Single(), gibADay: 12).Lines);
+
+    [Theory]
+    [InlineData("90%", null, 500, "in 36 days")]
+    [InlineData("100gb", null, 500, "in 24 days")]
+    [InlineData("85%", 200 * GiB, 8000, "in 46 days")]
+    public void Days_WithAnotherWatermark_FollowIt(string low, double? headroom, int gib, string expected)
+    {
+        var tier = Tiers(Three(), gib, 61).Single() with { Low = DiskWatermark.Parse(low) with { Headroom = headroom } };
+
+        Assert.Contains(expected, Tell(tier, gibADay: 3 * gib * 0.008).Lines[0], StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Lines_OfATierInTwoZones_PromiseNoRebuilding() =>
+        Assert.Equal(["data: 70 % used, not growing"], Tell(Tiers(Three()[..2], 500, 70).Single(), gibADay: 0).Lines);
+
+    [Fact]
+    public void Advice_ForTheLargestVolumes_IsMoreSlots() => Assert.Equal(
+        "  → no volume is large enough: raise SlotsPerZone", Tell(Tiers(Three(), 65_536, 80).Single(), gibADay: 900).Lines[1]);
+
+    [Fact]
+    public void Issue_WithoutAForecast_IsNeitherOpenedNorClosed()
+    {
+        var tier = Tiers(Three(), 500, 80).Single();
+        var (unknown, flat, filling) = (new TierForecast(tier, null).Tell(false, _ => ""), Tell(tier, 0), Tell(tier, 15));
+
+        Assert.Equal(["", "", "enough"], [Issue(), Issue(flat, unknown), Issue(flat)]);
+        Assert.Contains("the low watermark in 5 days\n  → VolumeSize", Issue(unknown, filling), StringComparison.Ordinal);
+
+        static string Issue(params TierRoom[] tiers) => new RoomReport(tiers).ForTheIssue;
+    }
+
+    [Fact]
+    public void Request_ForTheHistory_FitsTheApiModel() => Assert.Empty(ApiModel.Of("cloudwatch")
+        .Problems("GetMetricData", SlotMetrics.Request("search", "DiskUsedBytes", ["es-a1", "es-b1"], DateTimeOffset.UnixEpoch, 361)));
+
+    private static TierRoom Tell(Tier tier, double gibADay) => TierForecast
+        .From(tier, [.. Enumerable.Range(1 - Growth.Week, Growth.Week).Select(hour => tier.Used + hour * gibADay * GiB / 24)])
+        .Tell(hasGroups: false, gib => $"{gib} GiB");
+
+    private static SlotOutputs[] Three() => [.. "abc".Select(zone => Slot($"es-{zone}1"))];
+
+    private static IReadOnlyList<Tier> Tiers(SlotOutputs[] slots, int gib, double percent) =>
+        Tier.Of(Infra(slots), Stats(slots, gib, percent), Default);
+
+    private static NodeStats[] Stats(SlotOutputs[] slots, int gib, double percent) =>
+        [.. slots.Select(slot => new NodeStats(slot.Name, (long)(gib * GiB), (long)(gib * GiB * (100 - percent) / 100)))];
+
+    private static InfraOutputs Infra(SlotOutputs[] slots) => new()
+    {
+        Slots = slots,
+        ClusterName = "",
+        Region = "",
+        AccountId = "",
+        LogGroup = "",
+        ExecutionRoleArn = "",
+        TaskRoleArn = "",
+        ParameterPath = "",
+        DiscoveryZone = "",
+        SnapshotBucket = "",
+        VpcId = "",
+    };
+}

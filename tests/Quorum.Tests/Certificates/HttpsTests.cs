@@ -1,0 +1,123 @@
+using Quorum.Certificates;
+using Quorum.Foundation;
+using Quorum.Secrets;
+
+namespace Quorum.Tests.Certificates;
+
+/// <summary>What port 9200 presents, and that clients know its CA first.</summary>
+public sealed class HttpsTests : IAsyncLifetime
+{
+    private const string Source = "/quorum/q/https";
+    private static readonly string[] Hosts = ["*.q.internal", Sample.Infra.LoadBalancerDnsName!, "127.70.1.11"];
+
+    private readonly TeamCa _ca = new();
+    private readonly InMemorySsm _ssm;
+    private readonly SecretStore _store;
+    private readonly ClusterMaterial _material;
+
+    public HttpsTests()
+    {
+        (var client, _ssm) = InMemorySsm.Make();
+        _store = new(client, new Redaction());
+        _material = new(_store, Sample.Names, Sample.Infra, SystemClock.Instance);
+    }
+
+    private TlsState State => TlsState.Parse(_ssm.Value(Sample.Names.TlsState)!);
+
+    private TrustBundle Trusted => TrustBundle.Parse(_ssm.Value(Sample.Names.TrustedCas));
+
+    public async ValueTask InitializeAsync() => await _material.EnsureAsync(default);
+
+    public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+
+    [Fact]
+    public async Task Certificate_Unfit_IsRefusedWithEveryReasonAndNothingIsWritten()
+    {
+        var good = _ca.Issue(Hosts);
+        (string[] Parts, string Reason)[] cases =
+        [
+            (["{\"certificate\": 1}"], "no certificate in PEM"),
+            (["-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----"], "damaged"),
+            (good[1..], "root CA or an intermediate one is missing"),
+            ([good[0], .. good[2..]], "root CA or an intermediate one is missing"),
+            ([.. good[..2], good[3]], "lacks the key"),
+            ([.. _ca.Issue(Hosts)[..3], good[3]], "lacks the key"),
+            (_ca.Issue(Hosts[..1], days: -1), $"expired, or is not valid yet; its subjectAltName lacks DNS:{Hosts[1]},IP:{Hosts[2]}."),
+        ];
+        foreach (var (parts, reason) in cases)
+        {
+            await StoreAsync(parts);
+            var puts = _ssm.Puts;
+            Assert.Contains(reason, (await Assert.ThrowsAsync<StageException>(() => ApplyAsync())).Message);
+            Assert.Equal(puts, _ssm.Puts);
+        }
+    }
+
+    [Fact]
+    public async Task Certificate_WithApplications_WaitsForThemOnlyWhenItsCaChanges()
+    {
+        await AddApplicationAsync();
+        await StoreAsync(_ca.Issue(Hosts));
+        // Nobody can have read a CA that this very run publishes.
+        Assert.Equal(HttpsChange.WaitsForClients, await ApplyAsync(restarted: true));
+        Assert.Equal(HttpsChange.WaitsForClients, await ApplyAsync());
+        Assert.Equal((_ca.Root, null), (Trusted.Https, State.Https));
+        Assert.Equal(HttpsChange.Switched, await ApplyAsync(restarted: true));
+        Assert.Equal(HttpsChange.None, await ApplyAsync());
+
+        var first = State.Https!;
+        await StoreAsync(_ca.Issue(Hosts));
+        Assert.Equal(HttpsChange.Switched, await ApplyAsync());
+        Assert.NotEqual(first, State.Https);
+        Assert.Equal("SecureString", _ssm.Parameters[Sample.Names.HttpsKey(first)].Type.Value);
+
+        Assert.Equal(HttpsChange.WaitsForClients, await ApplyAsync(source: ""));
+        Assert.Equal(HttpsChange.Switched, await ApplyAsync(restarted: true, source: ""));
+        Assert.Null(State.Https);
+    }
+
+    [Fact]
+    public async Task Rotation_WithApplications_KeepsTheCertificatesUntilTheyHaveRestarted()
+    {
+        await AddApplicationAsync();
+        Assert.Null(await RotateAsync(restarted: false));
+        var published = Trusted.Cluster;
+        Assert.Null(await RotateAsync(restarted: false));
+        Assert.Equal(1, State.Certificates);
+
+        Assert.NotNull(await RotateAsync(restarted: true));
+        Assert.Equal(2, State.Certificates);
+        Assert.EndsWith(Trusted.Cluster, published);
+    }
+
+    [Fact]
+    public async Task Rotation_WithATeamsCertificate_KeepsItAndDropsFormerOnes()
+    {
+        foreach (var ca in new[] { new TeamCa(), _ca })
+        {
+            await StoreAsync(ca.Issue(Hosts));
+            await ApplyAsync();
+        }
+        await AddApplicationAsync();
+
+        Assert.NotNull(await RotateAsync(restarted: false));
+
+        Assert.Equal(_ca.Root, Trusted.Https);
+        Assert.Equal(
+            [Sample.Names.HttpsCa(State.Https!), Sample.Names.HttpsCertificate(State.Https!), Sample.Names.HttpsKey(State.Https!)],
+            _ssm.Parameters.Keys.Where(name => name.Contains("/tls/https/", StringComparison.Ordinal)));
+    }
+
+    private Task<bool> AddApplicationAsync() => _store.WriteSecretAsync(Sample.Names.Login("shop"), "shop-a:password", false, default);
+
+    private Task<bool> StoreAsync(string[] parts) => _store.WriteSecretAsync(Source, string.Join("\r\n", parts), overwrite: true, default);
+
+    private Task<HttpsChange> ApplyAsync(bool restarted = false, string source = Source) =>
+        new HttpsChoice(_store, Sample.Names, Sample.Infra, SystemClock.Instance).ApplyAsync(source, restarted, default);
+
+    private Task<DateTimeOffset?> RotateAsync(bool restarted) =>
+        new CertificateRotation(_store, Sample.Names, Sample.Infra, _material, (_, _) => Task.CompletedTask, SystemClock.Instance)
+        {
+            ClientsRestarted = restarted,
+        }.RunAsync(default);
+}

@@ -1,0 +1,39 @@
+using Amazon.ECS.Model;
+using Quorum.Secrets;
+
+namespace Quorum.Tests.Certificates;
+
+public sealed class LostTlsStateTests
+{
+    /// <param name="slots">Each slot's generation of certificates and its label of trust.</param>
+    /// <param name="stored">The generations that SSM has.</param>
+    [Theory]
+    [InlineData("1:1 1:1", "1", false, """{"trust":1,"certificates":1}""")]
+    [InlineData("1:1 1:1", "1", true, """{"trust":2,"certificates":1,"step":"trust"}""")]
+    [InlineData("1:2 1:1", "1", true, """{"trust":2,"certificates":1,"step":"trust"}""")]
+    [InlineData("1:2 1:2", "1 2", true, """{"trust":2,"certificates":1,"step":"trust"}""")]
+    [InlineData("2:2 1:2", "1 2", true, """{"trust":2,"certificates":2,"step":"certificates"}""")]
+    [InlineData("2:3-without-former-ca 2:3", "2", false, """{"trust":3,"certificates":2}""")]
+    public void State_LostAtAnyStepOfARotation_KeepsTheNodesTrustingEachOther(
+        string slots, string stored, bool hasNextCa, string expected)
+    {
+        var containers = slots.Split(' ').Select(slot => slot.Split(':')).Select(slot => Container(slot[0], slot[1]));
+        var there = stored.Split(' ').Select(generation => $"{Sample.Names.Tls}/{generation}/es-a1/key");
+        var lost = new LostParameters(Sample.Names, [Sample.Names.TlsState], [], [.. containers], there.ToHashSet());
+
+        Assert.Equal(expected, LostTlsState.From(lost, hasNextCa).ToText());
+    }
+
+    private static ContainerDefinition Container(string generation, string trust) => new()
+    {
+        Environment = [new() { Name = "QUORUM_TLS_TRUST", Value = trust }],
+        Secrets =
+        [
+            new()
+            {
+                Name = TaskSecrets.CertificateVariable,
+                ValueFrom = $"arn:aws:ssm:eu-west-1:0:parameter{Sample.Names.Tls}/{generation}/es-a1/certificate",
+            },
+        ],
+    };
+}

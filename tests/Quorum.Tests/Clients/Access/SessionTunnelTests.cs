@@ -1,0 +1,184 @@
+using Amazon.EC2;
+using Amazon.EC2.Model;
+using Amazon.Runtime;
+using Amazon.SimpleSystemsManagement;
+using Amazon.SimpleSystemsManagement.Model;
+using Quorum.ApiModels;
+using Quorum.Clients.Access;
+using Quorum.Foundation;
+
+namespace Quorum.Tests.Clients.Access;
+
+/// <summary>Uses a fake plugin that records its arguments and environment and prints what the real one prints.</summary>
+public sealed class SessionTunnelTests : IDisposable
+{
+    private const string Token = "planted-token-0123456789",
+        Stream = "wss://ssmmessages.eu-west-1.amazonaws.com/v1/data-channel/planted-stream";
+    private const string Node = "es-a1.q.internal", BastionId = "i-0ba57104", SlotId = "i-05107b01";
+    private readonly string _folder = Directory.CreateTempSubdirectory("quorum-plugin-").FullName;
+    private readonly List<string> _terminated = [];
+    private readonly List<AmazonWebServiceRequest> _requests = [];
+
+    [Fact]
+    public async Task Tunnel_Opened_TokenIsInTheEnvironmentAndInNoArgument()
+    {
+        Assert.Empty(await ChooseAsync(Plugin("echo 'Port 9201 opened for sessionId s-1.'; exec sleep 600")));
+
+        Assert.Equal(2, _requests.Count);
+        Assert.Empty(_requests.SelectMany(ApiModel.Of("ssm").Problems));
+        var arguments = File.ReadAllLines(At("arguments"));
+        Assert.Equal(["AWS_SSM_START_SESSION_RESPONSE", "eu-west-1", "StartSession", ""], arguments[..4]);
+        Assert.DoesNotContain(arguments, argument => argument.Contains("planted", StringComparison.Ordinal));
+        Assert.Contains(
+            $$"""AWS_SSM_START_SESSION_RESPONSE={"SessionId":"s-1","TokenValue":"{{Token}}","StreamUrl":"{{Stream}}"}""",
+            File.ReadAllText(At("environment")),
+            StringComparison.Ordinal);
+        Assert.Equal(["s-1"], _terminated);
+    }
+
+    [Fact]
+    public async Task Tunnel_PluginEndsBeforeThePortIsOpen_SaysWhyWithoutTheTokenAndTheSessionIsEnded()
+    {
+        var why = Assert.Single(await ChooseAsync(Plugin("echo \"cannot use $AWS_SSM_START_SESSION_RESPONSE\" >&2; exit 4")));
+        Assert.Contains("session-manager-plugin ended with 4 before its port was open: cannot use", why, StringComparison.Ordinal);
+        Assert.DoesNotContain("planted", why, StringComparison.Ordinal);
+        Assert.Equal(["s-1"], _terminated);
+    }
+
+    [Fact]
+    public async Task Tunnel_WithoutThePluginTheDocumentOrTheRight_SaysSoOnceAndStartsNoPlugin()
+    {
+        var denied = new AmazonSimpleSystemsManagementException("not authorized") { ErrorCode = "AccessDeniedException" };
+        Assert.Equal(
+            ["No tunnel, so requests go by RunCommand, which is slower: session-manager-plugin (1.2.764.0 or newer) is not installed"],
+            await ChooseAsync(null));
+        Assert.Contains("q-tunnel is missing", Assert.Single(await ChooseAsync(Plugin(""), new InvalidDocumentException("none"))));
+        Assert.Contains("ssm:StartSession with q-tunnel is not allowed", Assert.Single(await ChooseAsync(Plugin(""), denied)));
+        Assert.False(File.Exists(At("arguments")));
+    }
+
+    [Theory]
+    [InlineData("1.2.764.0", "exec sleep 600", false)]
+    [InlineData("1.2.707.0", "exec sleep 600", true)]
+    [InlineData("1.2.707.0", "exit 1", true)]
+    public async Task Tunnel_ThatDoesNotOpen_NamesWhatThePluginNeeds(string version, string does, bool isTooOld)
+    {
+        using var tunnels = Tunnels(Plugin(does, version), Ssm(null), out _, TimeSpan.FromMilliseconds(100));
+
+        var failure = await Assert.ThrowsAsync<NoTunnelException>(() => tunnels.RequireAsync(Node, default));
+
+        Assert.Contains("ssmmessages:OpenDataChannel", failure.Message);
+        Assert.Equal(isTooOld, failure.Message.Contains("1.2.764.0", StringComparison.Ordinal));
+    }
+
+    /// <summary>A slot may not read the superuser's password, so commands must go on to the bastion.</summary>
+    [Fact]
+    public async Task Tunnel_ThatDoesNotOpen_SaysNothingAboutTheBastion()
+    {
+        using var tunnels = Tunnels(Plugin("exec sleep 600"), Ssm(null), out var lookup, TimeSpan.FromMilliseconds(100));
+
+        await tunnels.ChooseAsync(Node, _ => { }, default);
+
+        Assert.False(tunnels.Work);
+        Assert.Equal(BastionId, await lookup.FindAsync(default));
+    }
+
+    /// <summary>The bastion's zone may be lost.</summary>
+    [Fact]
+    public async Task Tunnel_AfterOneThatDidNotOpen_GoesThroughAnotherZone()
+    {
+        using var tunnels = Tunnels(Plugin("exec sleep 600"), Ssm(null), out _, TimeSpan.FromMilliseconds(100));
+
+        await Assert.ThrowsAsync<NoTunnelException>(() => tunnels.RequireAsync(Node, default));
+        await Assert.ThrowsAsync<NoTunnelException>(() => tunnels.RequireAsync(Node, default));
+
+        Assert.Equal([BastionId, SlotId], _requests.OfType<StartSessionRequest>().Select(request => request.Target));
+    }
+
+    [Theory]
+    [InlineData("1.2.707.0", null)]
+    [InlineData("1.2.497.0", "install 1.2.764.0 or newer")]
+    [InlineData("1.2.497.0", "takes the session's token as an argument")]
+    [InlineData("1.2.54.0", "takes the session's token as an argument")]
+    [InlineData("what?", "does not print its version")]
+    public async Task Plugin_OfAVersion_IsUsedOnlyWhenItTakesTheTokenFromItsEnvironment(string version, string? why)
+    {
+        var refusal = await Plugin("exit 0", version).RefusalAsync(TestContext.Current.CancellationToken);
+        if (why is null) Assert.Null(refusal);
+        else Assert.Contains(why, refusal, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Plugin_NotInstalled_IsNotFound()
+    {
+        Assert.Null(SessionPlugin.Find($"{At("nowhere")}{Path.PathSeparator}{_folder}"));
+        Assert.Null(SessionPlugin.Find(null));
+        Assert.Equal(Plugin("exit 0").File, SessionPlugin.Find($"{At("nowhere")}{Path.PathSeparator}{_folder}"));
+    }
+
+    public void Dispose() => Directory.Delete(_folder, recursive: true);
+
+    private string At(string name) => Path.Combine(_folder, name);
+
+    private SessionPlugin Plugin(string does, string version = "1.2.707.0")
+    {
+        Assert.SkipWhen(System.OperatingSystem.IsWindows(), "the plugin of this test is a shell script");
+        var file = At("session-manager-plugin");
+        File.WriteAllText(
+            file,
+            $"#!/bin/sh\n[ \"$1\" != --version ] || {{ echo '{version}'; exit 0; }}\nprintf '%s\\n' \"$@\" > {At("arguments")}\nenv > "
+                + $"{At("environment")}\n{does}\n");
+        if (!System.OperatingSystem.IsWindows())
+            File.SetUnixFileMode(file, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+        return new(file, "eu-west-1", "http://127.0.0.1:1");
+    }
+
+    /// <returns>What was said.</returns>
+    private async Task<List<string>> ChooseAsync(SessionPlugin? plugin, Exception? refusal = null)
+    {
+        var said = new List<string>();
+        using var tunnels = Tunnels(plugin, Ssm(refusal), out _, TimeSpan.FromMinutes(1));
+        await tunnels.ChooseAsync("es-a1.q.internal", said.Add, default);
+        await tunnels.ChooseAsync("es-a1.q.internal", said.Add, default);
+        Assert.Equal(said.Count == 0, tunnels.Work);
+        return said;
+    }
+
+    /// <summary>With a bastion in zone a, and a slot in zone b.</summary>
+    private static SessionTunnels Tunnels(
+        SessionPlugin? plugin, IAmazonSimpleSystemsManagement ssm, out BastionLookup lookup, TimeSpan opensWithin)
+    {
+        var bastion = new Instance { InstanceId = BastionId, Tags = [], Placement = new() { AvailabilityZone = "eu-west-1a" } };
+        var slot = new Instance
+        {
+            InstanceId = SlotId,
+            Tags = [new("quorum:slot", "es-b1")],
+            Placement = new() { AvailabilityZone = "eu-west-1b" },
+        };
+        var ec2 = Scripted.Client<IAmazonEC2>(request =>
+        {
+            var asksForTheBastion = ((DescribeInstancesRequest)request).Filters[1].Name == "tag:quorum:role";
+            return new DescribeInstancesResponse { Reservations = [new() { Instances = [asksForTheBastion ? bastion : slot] }] };
+        });
+
+        lookup = new(ec2, ssm, "q", SystemClock.Instance);
+        return new(ssm, lookup, plugin, "q", SystemClock.Instance) { OpensWithin = opensWithin };
+    }
+
+    private IAmazonSimpleSystemsManagement Ssm(Exception? refusal) => Scripted.Client<IAmazonSimpleSystemsManagement>(request =>
+    {
+        if (request is DescribeInstanceInformationRequest)
+            return new DescribeInstanceInformationResponse
+            {
+                InstanceInformationList =
+                    [new() { InstanceId = BastionId, PingStatus = "Online" }, new() { InstanceId = SlotId, PingStatus = "Online" }],
+            };
+        _requests.Add((AmazonWebServiceRequest)request);
+        if (request is TerminateSessionRequest end)
+        {
+            _terminated.Add(end.SessionId);
+            return new TerminateSessionResponse();
+        }
+        return refusal is null ? new StartSessionResponse { SessionId = "s-1", TokenValue = Token, StreamUrl = Stream } : throw refusal;
+    });
+}

@@ -1,0 +1,59 @@
+using System.Net.Sockets;
+using Quorum.Access;
+using Quorum.Clients.Access;
+using Quorum.Elasticsearch;
+using Quorum.Smoke;
+using Quorum.Tests.Smoke;
+
+namespace Quorum.Tests.Clients.Access;
+
+/// <summary>A slot's name that the resolver does not know. No test here asks a real resolver.</summary>
+public sealed class UnresolvedNameTests
+{
+    private const string Said = "es-c1.q.internal does not resolve";
+
+    private static readonly Uri Node = new("https://es-c1.q.internal:9200");
+
+    [Theory]
+    [InlineData(SocketError.HostNotFound)]
+    [InlineData(SocketError.TryAgain)]
+    public async Task Request_SentDirectly_SaysThatTheNameDoesNotResolve(SocketError error)
+    {
+        var handler = DirectAccess.Create((_, _) => throw new SocketException((int)error), null, null, new(), connectsAnew: false);
+        using var http = new HttpMessageInvoker(handler);
+        var client = new ElasticsearchClient(http, [Node], Patient.Client with { Rounds = 1 }, new ManualClock());
+
+        var failure = await Assert.ThrowsAsync<ElasticsearchException>(() => client.RootAsync(default));
+
+        Assert.Contains(Said, failure.Message);
+        Assert.Equal(ElasticsearchException.TypeUnreachable, failure.Type);
+    }
+
+    /// <param name="why">As Python on Linux words it.</param>
+    [Theory]
+    [InlineData("[Errno -2] Name or service not known", true)]
+    [InlineData("[Errno -3] Temporary failure in name resolution", true)]
+    [InlineData("[Errno 111] Connection refused", false)]
+    public void Request_SentByTheBastion_SaysThatTheNameDoesNotResolve(string why, bool isUnresolved)
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Get, Node);
+        var answer = new BastionAnswer(0, Failure: ElasticsearchException.TypeUnreachable, Why: why);
+
+        var failure = Assert.Throws<HttpRequestException>(() => answer.ToResponse(request));
+
+        Assert.Contains(isUnresolved ? Said : why, failure.Message);
+    }
+
+    [Fact]
+    public void SmokeTest_WithOneSuchName_SaysSoAndAdvisesNoRotation()
+    {
+        var roots = new Dictionary<string, Reading<RootInfo>>(Healthy.Seen.Roots) { [Node.Authority] = new Failed(Said) };
+        var seen = Healthy.Seen with { Roots = roots, Certificates = new Failed(Said) };
+
+        var failed = SmokeChecks.Judge(seen, Healthy.Expected).Where(each => each.Finding.Verdict == Verdict.Fail).ToList();
+
+        Assert.DoesNotContain("RotateSecrets", string.Concat(failed.Select(each => each.Check.Remedy)));
+        Assert.Contains(Said, Assert.Single(failed).Finding.Evidence);
+        Assert.Contains("does not resolve", failed[0].Check.Remedy);
+    }
+}

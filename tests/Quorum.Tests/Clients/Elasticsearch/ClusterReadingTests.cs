@@ -1,0 +1,217 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Quorum.Cluster.Slots;
+using Quorum.Elasticsearch;
+using Quorum.Roll;
+using Quorum.Rollout;
+using Quorum.Smoke;
+using Quorum.Tests.Rollout;
+using Quorum.Tests.Smoke;
+
+namespace Quorum.Tests.Clients.Elasticsearch;
+
+/// <summary>From Elasticsearch's answers to a verdict: the roll and the smoke test judge a cluster as the server does.</summary>
+public sealed class ClusterReadingTests : IDisposable
+{
+    private const string Watermark = "cluster.routing.allocation.disk.watermark.", Nodes = "/_nodes/settings,process,jvm";
+    private const string Layout = "/_cluster/state/version,master_node,nodes,metadata,routing_table", Latest = "/_cluster/state/version";
+    private const string Local = "local=true";
+    private static readonly Goal Goal = Make.Goal(3, 1);
+
+    private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false });
+    private readonly ShardTable _table = new();
+    private readonly ScriptedNode _node;
+    private readonly ElasticsearchClient _client;
+    private readonly Dictionary<string, object> _answers = new()
+    {
+        ["/_cluster/health"] = new { status = "green", number_of_nodes = 1 },
+        ["/_cluster/settings"] = new { },
+        ["/_cluster/state/metadata"] = new { },
+        ["/_cluster/state/metadata/.*"] = new { },
+        ["/_cat/master"] = new[] { new { node = "es-a1" } },
+        ["/_cat/shards"] = new[] { new { index = "logs", shard = 0, prirep = "p", state = "STARTED", node = "es-a1", id = "n0" } },
+        ["/_snapshot/_status"] = new { snapshots = Array.Empty<object>() },
+        [Nodes] = NodeWith("data"),
+        [Layout] = State(1),
+        [Latest] = State(1),
+    };
+
+    public ClusterReadingTests()
+    {
+        _node = new(request => AnswerTo(request.Path) is { } answer
+            ? new(200, JsonSerializer.Serialize(answer))
+            : new(400, """{"error":"no handler found"}"""));
+        _client = new(_http, [_node.Address]);
+    }
+
+    public void Dispose()
+    {
+        _node.Dispose();
+        _http.Dispose();
+    }
+
+    [Theory]
+    [InlineData(4096, 573, "200GB", "", true)]
+    [InlineData(4096, 199, "200GB", "", false)]
+    [InlineData(100, 16, "200GB", "", true)]
+    [InlineData(100, 14, "200GB", "", false)]
+    [InlineData(4096, 573, null, "", false)]
+    [InlineData(4096, 573, "-1", "low=85%", false)]
+    [InlineData(4096, 573, "-1", "low=80% low.max_headroom=500g", true)]
+    [InlineData(4096, 573, "-1", "low=1t", false)]
+    [InlineData(4096, 51, "-1", "low=50gb", true)]
+    [InlineData(100, 9, "200GB", "", true, "data_frozen")]
+    public async Task Disk_OfAnySize_IsJudgedByTheWatermarkInForce(
+        long totalGiB, long freeGiB, string? defaultHeadroom, string given, bool passes, string role = "data")
+    {
+        var defaults = new Dictionary<string, string> { [Watermark + "low"] = "85%" };
+        if (defaultHeadroom is not null) defaults[Watermark + "low.max_headroom"] = defaultHeadroom;
+        var persistent = given.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(each => each.Split('='))
+            .ToDictionary(pair => Watermark + pair[0], pair => pair[1]);
+        _answers["/_cluster/settings"] = new { persistent, defaults };
+        _answers["/_nodes/stats/fs,jvm"] = new { nodes = new { n0 = Disk("es-a1", totalGiB, freeGiB), n1 = Disk("es-b1", 100, 99) } };
+        _answers[Nodes] = NodeWith(role);
+
+        Assert.Equal((passes, passes), (await RollPassesAsync("disk-low-watermark"), await SmokePassesAsync("disk-below-low-watermark")));
+
+        static object Disk(string name, long total, long free) =>
+            new { name, fs = new { total = new { total_in_bytes = total << 30, available_in_bytes = free << 30 } } };
+    }
+
+    [Theory]
+    [InlineData("snapshot", true)]
+    [InlineData("hybridfs", false)]
+    [InlineData(null, false)]
+    public async Task Index_WithoutReplicas_PassesOnlyWhenKnownToBeMountedFromASnapshot(string? store, bool passes)
+    {
+        if (store is not null)
+            _answers["/*,-.*/_settings"] = new { logs = new { settings = new JsonObject { ["index.store.type"] = store } } };
+        _answers[Layout] = State(1, store: store);
+
+        Assert.Equal(
+            (passes, passes, passes),
+            (await RollPassesAsync("zero-replicas"), await RollPassesAsync("copy-outside-set"),
+                await SmokePassesAsync("copies-in-two-zones")));
+    }
+
+    [Theory]
+    [InlineData("INITIALIZING", "EMPTY_STORE", "no_attempt", 0, false)]
+    [InlineData("UNASSIGNED", "EMPTY_STORE", "deciders_throttled", 0, false)]
+    [InlineData("INITIALIZING", "SNAPSHOT", "no_attempt", 0, false)]
+    [InlineData("INITIALIZING", "LOCAL_SHARDS", "no_attempt", 0, false)]
+    [InlineData("UNASSIGNED", "EMPTY_STORE", "deciders_no", 0, true)]
+    [InlineData("INITIALIZING", "EMPTY_STORE", "no_attempt", 1, true)]
+    [InlineData("INITIALIZING", "EXISTING_STORE", "no_attempt", 0, true)]
+    public async Task LocalView_PrimaryNotStarted_IsRedUnlessItsIndexIsNew(string state, string type, string status, int failed, bool red)
+    {
+        var info = new { allocation_status = status, failed_attempts = failed };
+        var shards = new Dictionary<int, object[]>
+        {
+            [0] = [new { state, primary = true, recovery_source = new { type }, unassigned_info = info }],
+        };
+        _answers["/_cluster/state/master_node,nodes,routing_table"] = new { routing_table = new { indices = new { a = new { shards } } } };
+
+        Assert.Equal(red ? 1 : 0, (await _client.LocalViewAsync(default)).RedShards.Count);
+    }
+
+    [Fact]
+    public async Task Node_ReportingNoRole_HasNone()
+    {
+        _answers[Nodes] = NodeWith();
+        Assert.Equal(SlotRoles.None, (await ReadAsync()).Nodes[0]!.Roles);
+    }
+
+    [Theory]
+    [InlineData("n1", 1, "the elected master is not in the list of nodes")]
+    [InlineData("n0", 2, "they count 2 and 1 nodes")]
+    public async Task NodeList_OfAnotherViewThanTheRest_MakesNoObservation(string id, int total, string why)
+    {
+        var nodes = new Dictionary<string, object> { [id] = new { name = id == "n0" ? "es-a1" : "es-b1", version = "8.17.2" } };
+        _answers[Nodes] = new { _nodes = new { total }, nodes };
+
+        Assert.EndsWith(why, (await ReadAsync()).Unread, StringComparison.Ordinal);
+        var smoke = await SmokeObservation.ReadAsync(_client, tls: false, Make.Now, default);
+        Assert.EndsWith(why, smoke.Nodes.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Shards_StateUnchanged_AreReadOnce()
+    {
+        var (first, second) = (await ReadAsync(), await ReadAsync());
+
+        Assert.Equal(SlotSet.Of(0), Assert.Single(second.Shards).Started);
+        Assert.Same(first.Shards[0], second.Shards[0]);
+        Assert.Equal("master", LayoutReads());
+        Assert.DoesNotContain(_node.Requests, request => request.Path.StartsWith("/_cat/shards", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData(3, "n0", "ours", "master node")]
+    [InlineData(4, "n0", "ours", "master node")]
+    [InlineData(2, "n0", "ours", "master node master")]
+    [InlineData(3, null, "ours", "master node master")]
+    [InlineData(3, "n0", "another", "master node master")]
+    public async Task Shards_StateChanged_ComeFromTheMasterOnlyWhenTheNodeLags(int version, string? master, string cluster, string reads)
+    {
+        await ReadAsync();
+        (_answers[Latest], _answers[Layout]) = (State(3), State(3, inSync: "gone"));
+        _answers[Layout + Local] = State(version, master, cluster, inSync: "gone");
+
+        Assert.True(Assert.Single((await ReadAsync()).Shards).Started.IsEmpty);
+        Assert.Equal(reads, LayoutReads());
+    }
+
+    [Theory]
+    [InlineData("yellow", 0)]
+    [InlineData("red", 1)]
+    public async Task BriefLocalView_AnyHealth_ReadsTheRoutingTableOnlyWhenRed(string status, int red)
+    {
+        _answers["/_cluster/health"] = new { status };
+        _answers["/_cluster/state/master_node,nodes"] = NodeWith();
+        _answers["/_cluster/state/master_node,nodes,routing_table"] = State(1, state: "UNASSIGNED");
+
+        var view = await _client.BriefLocalViewAsync(default);
+
+        Assert.Equal(("es-a1", red), (Assert.Single(view.Nodes), view.RedShards.Count));
+    }
+
+    private object? AnswerTo(string path) =>
+        (path.Contains(Local) ? _answers.GetValueOrDefault(path.Split('?')[0] + Local) : null)
+        ?? _answers.GetValueOrDefault(path.Split('?')[0]);
+
+    private string LayoutReads() => string.Join(' ', _node.Requests
+        .Where(request => request.Path.StartsWith(Layout, StringComparison.Ordinal))
+        .Select(request => request.Path.Contains("local=true") ? "node" : "master"));
+
+    private static object State(
+        int version, string? master = "n0", string cluster = "ours", string inSync = "a0", string? store = null, string state = "STARTED")
+    {
+        var shards = FirstShard(new { state, primary = true, node = "n0", allocation_id = new { id = "a0" } });
+        var logs = new { in_sync_allocations = FirstShard(inSync), settings = new { index = new { store = new { type = store } } } };
+        return new
+        {
+            cluster_uuid = cluster,
+            version,
+            state_uuid = $"state{version}",
+            master_node = master,
+            nodes = new { n0 = new { name = "es-a1" } },
+            metadata = new { indices = new { logs } },
+            routing_table = new { indices = new { logs = new { shards } } },
+        };
+
+        static Dictionary<int, object[]> FirstShard(object only) => new() { [0] = [only] };
+    }
+
+    private static object NodeWith(params string[] roles) => new { nodes = new { n0 = new { name = "es-a1", version = "8.17.2", roles } } };
+
+    private Task<ClusterSnapshot> ReadAsync() => new ClusterReader(_client, Goal, [], _table, Make.Now).ReadAsync(default);
+
+    private async Task<bool> RollPassesAsync(string rule) =>
+        Make.Rule(rule).Check(new(Make.Calm(Goal) with { Cluster = await ReadAsync() }, Goal, Policy.Default), SlotSet.Of(0)) is null;
+
+    private async Task<bool> SmokePassesAsync(string check)
+    {
+        var seen = await SmokeObservation.ReadAsync(_client, tls: false, Make.Now, default);
+        return SmokeChecks.All.Single(each => each.Name == check).Judge(seen, Healthy.Expected).Verdict == Verdict.Pass;
+    }
+}

@@ -1,0 +1,41 @@
+using Quorum.Elasticsearch;
+
+namespace Quorum.Tests.Clients.Elasticsearch;
+
+/// <summary>Requests that 9.5.3 answered with a deprecation warning. The tests on real nodes watch for all others.</summary>
+public sealed class DeprecatedRequestTests : IDisposable
+{
+    private const string Plain = """{"books":{"settings":{"index.number_of_replicas":"1"}}}""";
+    private const string Dotted = """{"metadata":{"indices":{".security-7":{"settings":{"index.number_of_replicas":"2"}}}}}""";
+
+    private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false });
+
+    public void Dispose() => _http.Dispose();
+
+    [Fact]
+    public async Task OwnState_OfANode_IsAskedForInTheApiOfVersion8()
+    {
+        using var node = new ScriptedNode(200, "{}");
+
+        await new ElasticsearchClient(_http, [node.Address], Patient.Client).LocalViewAsync(default);
+
+        var request = Assert.Single(node.Requests);
+        Assert.Contains("local=true", request.Path);
+        Assert.Contains("compatible-with=8", request.Headers);
+    }
+
+    [Fact]
+    public async Task Settings_OfSystemIndices_ComeFromTheClusterState()
+    {
+        using var node = new ScriptedNode(request => request.Path.Split('?')[0] switch
+        {
+            "/*,-.*/_settings" => new Reply(200, Plain),
+            "/_cluster/state/metadata/.*" => new Reply(200, Dotted),
+            _ => new Reply(400, """{"error":"this request accesses system indices"}"""),
+        });
+
+        var indices = await new ElasticsearchClient(_http, [node.Address], Patient.Client).IndexSettingsAsync(default);
+
+        Assert.Equal([".security-7 2", "books 1"], indices.Select(index => $"{index.Name} {index["index.number_of_replicas"]}"));
+    }
+}

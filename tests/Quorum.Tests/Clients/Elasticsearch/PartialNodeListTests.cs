@@ -1,0 +1,98 @@
+using System.Text;
+using Quorum.Clients.Elasticsearch;
+using Quorum.Cluster.Security;
+using Quorum.Elasticsearch;
+using Quorum.Roll;
+using Quorum.Smoke;
+using Quorum.Tests.Rollout;
+
+namespace Quorum.Tests.Clients.Elasticsearch;
+
+/// <summary>The security index is away. An old node remembers the login, and a node that has started since cannot find the role.</summary>
+public sealed class PartialNodeListTests
+{
+    private const string Reason = "action [cluster:monitor/nodes/info[n]] is unauthorized for user [quorum-smoke-a] "
+        + "with effective roles [] (assigned roles [quorum_smoke] were not found)";
+
+    private const string Refusal = $$"""{"type":"security_exception","reason":"{{Reason}}"}""";
+
+    private const string Partial = $$$"""
+        {"_nodes":{"total":2,"successful":1,"failed":1,"failures":[{"type":"failed_node_exception","caused_by":{{{Refusal}}} }]},
+         "nodes":{"a":{"name":"es-a1"} } }
+        """;
+
+    private const string Whole = """{"_nodes":{"total":2,"failed":0},"nodes":{"a":{"name":"es-a1"},"b":{"name":"es-b1"}}}""";
+
+    [Theory]
+    [InlineData(200, Partial)]
+    [InlineData(403, $$"""{"error":{{Refusal}} }""")]
+    public async Task Refusal_PassedOnByAnOldNode_IsAskedAgainWithTheRescueLoginOnlyWhileTheIndexIsAway(int status, string answer)
+    {
+        Assert.Equal(["es-a1", "es-b1"], (await NodesAsync("UNASSIGNED")).Select(node => node.Name));
+
+        var refused = await Assert.ThrowsAsync<ElasticsearchException>(() => NodesAsync("STARTED"));
+        Assert.Contains("were not found", refused.Message, StringComparison.Ordinal);
+
+        async Task<IReadOnlyList<NodeInfo>> NodesAsync(string securityIndex)
+        {
+            var view = """{"master_node":"a","routing_table":{"indices":{".security-7":{"shards":{"0":[{"state":"?"}]}}}}}""";
+            var rescue = new Canned(path => (200, path.Contains("_nodes") ? Whole : view.Replace("?", securityIndex)));
+            using var http = new HttpMessageInvoker(
+                new RescueHandler(() => Task.FromResult<HttpMessageHandler?>(rescue)) { InnerHandler = new Canned(_ => (status, answer)) });
+            return await ClientOf(http).NodesAsync(default);
+        }
+    }
+
+    [Fact]
+    public async Task Observations_WithoutTheRescueLogin_KnowNoNodesAndSayWhy()
+    {
+        const string why = "1 of 2 nodes failed: security_exception";
+        using var http = new HttpMessageInvoker(new Canned(path => path.Split('/') switch
+        {
+            [_, "_nodes", not "shutdown", ..] => (200, Partial),
+            [_, "_cluster", "health"] => (200, """{"status":"red","number_of_nodes":2}"""),
+            [_, "_cluster", "state", ..] => (200, """{"master_node":"a","nodes":{"a":{"name":"es-a1"},"b":{"name":"es-b1"}}}"""),
+            [_, "_cat", "master"] => (200, """[{"node":"es-a1"}]"""),
+            [_, "_cat", ..] => (200, "[]"),
+            _ => (200, "{}"),
+        }));
+        var client = ClientOf(http);
+        var roll = new ElasticsearchAdapter(_ => new(client.Nodes), _ => client, Foundation.SystemClock.Instance);
+
+        var ofStatus = await SmokeObservation.ReadAsync(client, tls: false, Make.Now, default);
+        var ofRoll = await roll.ReadAsync(Make.Goal(3, 1), null!, default);
+
+        Assert.Contains(why, ofStatus.Nodes.Error, StringComparison.Ordinal);
+        Assert.True(ofStatus.Nodes.IsPartial);
+        Assert.Contains(why, ofRoll.Unread, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Scan_OfDamagedAnswers_NeverThrows()
+    {
+        var random = new Random(54);
+        var bytes = Encoding.UTF8.GetBytes(Partial);
+        var stillPartial = 0;
+
+        for (var round = 0; round < 5000; round++)
+        {
+            var damaged = bytes[..random.Next(bytes.Length / 2, bytes.Length + 1)];
+            damaged[random.Next(damaged.Length)] = (byte)random.Next(256);
+            if (PartialAnswer.WhatIsMissing(damaged, []) is not null) stillPartial++;
+        }
+
+        Assert.InRange(stillPartial, 1, 4999);
+    }
+
+    private static ElasticsearchClient ClientOf(
+        HttpMessageInvoker http) => new(http, [new Uri("http://es-a1.invalid:9200")], Patient.Client);
+
+    private sealed class Canned(Func<string, (int Status, string Body)> answer) : HttpMessageHandler
+    {
+        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            var (status, body) = answer(request.RequestUri!.AbsolutePath);
+            return Task.FromResult(new HttpResponseMessage((System.Net.HttpStatusCode)status) { Content = new StringContent(body) });
+        }
+    }
+}

@@ -1,0 +1,32 @@
+using Quorum.Elasticsearch;
+
+namespace Quorum.Tests.Clients.Elasticsearch;
+
+/// <summary>Version 8 logs a reroute as deprecated unless it asks for no cluster state.</summary>
+public sealed class RerouteTests : HttpMessageHandler
+{
+    private readonly List<string> _queries = [];
+    private string _version = "";
+
+    [Theory]
+    [InlineData("7.17.29", false)]
+    [InlineData("8.19.21", true)]
+    [InlineData("9.5.3", false)]
+    public async Task Reroute_OnAVersion_HasTheMetricOnlyOnVersion8(string version, bool hasMetric)
+    {
+        _version = version;
+        var client = new ElasticsearchClient(new(this, disposeHandler: false), [new("http://127.0.0.1:1")], Patient.Client);
+
+        await client.RetryFailedCopiesAsync(default);
+
+        Assert.Equal([hasMetric], _queries.Select(query => query.Contains("metric=none")));
+    }
+
+    protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+    {
+        if (request.RequestUri!.AbsolutePath == "/_cluster/reroute") _queries.Add(request.RequestUri.Query);
+
+        var answer = $$$"""{"acknowledged":true,"version":{"number":"{{{_version}}}"}}""";
+        return Task.FromResult(new HttpResponseMessage { Content = new StringContent(answer) });
+    }
+}

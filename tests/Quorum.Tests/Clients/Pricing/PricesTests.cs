@@ -1,0 +1,185 @@
+using System.Net;
+using System.Reflection;
+using Quorum.ApiModels;
+using Quorum.Clients.Pricing;
+using Quorum.Infra;
+using Quorum.Settings;
+using Quorum.Tests.Cluster;
+using Quorum.Tests.Images;
+using Quorum.Tests.Smoke;
+using static Quorum.Tests.Clients.Pricing.FakePriceList;
+
+namespace Quorum.Tests.Clients.Pricing;
+
+public sealed class PricesTests : IDisposable
+{
+    private const string Region = "eu-west-2", TheTable = "Quorum's table for us-east-1 of 2026-07-20, not for eu-west-2";
+
+    private static readonly string Gp3 = Offer("EUW2-EBS:VolumeUsage.gp3", "GB-Mo", ("0", "0.0928000000"));
+
+    private readonly TempFolder _root = new();
+    private readonly ManualClock _clock = new() { Now = new(2026, 9, 1, 12, 0, 0, TimeSpan.Zero) };
+
+    private QuorumSettings Settings => TaskDefinitionTests.Settings() with { Root = _root.Path, Region = Region };
+
+    public void Dispose() => _root.Dispose();
+
+    [Fact]
+    public async Task Requests_ForEveryProduct_FitTheApiModel()
+    {
+        var (model, list) = (ApiModel.Of("pricing"), new FakePriceList(Gp3, Gp3, Gp3));
+        var fixedOnes = typeof(Product).GetFields(BindingFlags.Public | BindingFlags.Static).Select(field => field.GetValue(null));
+
+        await AskAsync(list, [.. fixedOnes.OfType<Product>(), Product.Instance("r7g.large")]);
+
+        Assert.Equal(13, list.Asked.Count(asked => asked.Body["NextToken"] is not null));
+        Assert.Empty(list.Asked.SelectMany(asked => model.Problems("GetProducts", asked.Body)));
+        Assert.All(list.Asked, asked =>
+        {
+            Assert.Equal($"{model.Metadata("targetPrefix")}.GetProducts", asked.Request.Headers.GetValues("X-Amz-Target").Single());
+            Assert.Equal($"application/x-amz-json-{model.Metadata("jsonVersion")}", $"{asked.Request.Content!.Headers.ContentType}");
+            Assert.StartsWith($"{model.Metadata("endpointPrefix")}.", asked.Request.RequestUri!.Host);
+        });
+        Assert.Equal(PriceList.Service, model.Metadata("signingName"));
+        // All but the hosted zone and the dashboard.
+        Assert.Equal(22, list.Asked.Count(asked => asked.Body.ToJsonString().Contains($"\"Field\":\"regionCode\",\"Value\":\"{Region}\"")));
+    }
+
+    [Fact]
+    public async Task Answer_OfAwsOwnExample_IsRead()
+    {
+        var offer = $"{ApiModel.Example("pricing", "GetProducts")["output"]!["PriceList"]![0]}";
+        var product = Product.VolumeGiB with { Usage = "EBS:VolumeUsage.piops" };
+
+        Assert.Equal(0.138m, (await AskAsync(new(offer), product)).Of(product));
+    }
+
+    [Fact]
+    public async Task Answer_OnSeveralPagesWithLookAlikes_GivesTheMonthOfEachProduct()
+    {
+        FakePriceList list = new(
+            Offer("EUW2-Outposts-LoadBalancerUsage", "Hrs", ("0", "9")),
+            Offer("TS-LoadBalancerUsage", "Hrs", ("0", "9")),
+            Offer("EUW2-LoadBalancerUsage", "Hrs", ("0", "0.02")),
+            Offer("EUW2-EBS:VolumeP-Throughput.gp3", "GiBps-mo", ("0", "51.2")),
+            Offer("EUW2-CW:MetricMonitorUsage", "Metrics", ("10000", "0.1"), ("0", "0.0000"), ("10", "0.31")),
+            Offer("eu-west-2-KMS-Keys", "Keys", ("0", "1.5")),
+            Offer("HostedZone", "HostedZone", ("0", "0.6"), ("25", "0.1")),
+            Offer("EU-BoxUsage:r7g.large", "Hrs", ("0", "0.2")));
+        Product[] products =
+            [Product.LoadBalancer, Product.VolumeMiBs, Product.Metric, Product.Key, Product.HostedZone, Product.Instance("r7g.large")];
+
+        var prices = await AskAsync(list, products);
+
+        Assert.Equal([14.6m, 0.05m, 0.31m, 1.5m, 0.6m, 146m], products.Select(prices.Of));
+        Assert.Equal((Region, "AWS's Price List of 2026-09-01"), (prices.Region, prices.Source));
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("0.0000000000")]
+    [InlineData("1 2")]
+    public async Task Price_MissingZeroOrAmbiguous_IsUnknown(string listed)
+    {
+        var offers = listed.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(usd => Offer("KMS-Keys", "Keys", ("0", usd)));
+
+        var prices = await AskAsync(new([Gp3, .. offers]), Product.Key, Product.VolumeGiB);
+
+        Assert.Equal((null, 0.0928m), (prices.Of(Product.Key), prices.Of(Product.VolumeGiB)));
+    }
+
+    [Theory]
+    [InlineData("eu-west-2", "api.pricing.eu-central-1.amazonaws.com")]
+    [InlineData("ap-southeast-2", "api.pricing.ap-south-1.amazonaws.com")]
+    [InlineData("sa-east-1", "api.pricing.us-east-1.amazonaws.com")]
+    [InlineData("cn-north-1", null)]
+    [InlineData("us-gov-west-1", null)]
+    public async Task Request_ForARegion_GoesToOneThatServesTheList(string region, string? host)
+    {
+        using var list = new FakePriceList();
+
+        await Prices.ForAsync(Settings with { Region = region }, _clock, [Product.Key], default, wire: list);
+
+        Assert.Equal(host, list.Asked.SingleOrDefault().Request?.RequestUri!.Host);
+    }
+
+    [Fact]
+    public async Task Request_WhereAwsIsPlayed_StaysOnThisMachine()
+    {
+        using var list = new FakePriceList();
+
+        await Prices.ForAsync(Settings with { Cloud = CloudKind.Local }, _clock, [Product.Key], default, wire: list);
+        await Prices.ForAsync(Settings with { AwsEndpoint = new("http://127.0.0.1:1") }, _clock, [Product.Key], default, wire: list);
+
+        Assert.Equal("http://127.0.0.1:1/", $"{Assert.Single(list.Asked).Request.RequestUri}");
+    }
+
+    [Theory]
+    [InlineData(400, """{ "__type": "a#AccessDeniedException", "Message": "not allowed" }""", "AccessDeniedException: not allowed")]
+    [InlineData(400, """{ "__type": "ThrottlingException", "message": "Rate exceeded" }""", "ThrottlingException: Rate exceeded")]
+    [InlineData(502, "<html>", "the answer is not a price list")]
+    [InlineData(200, """{ "PriceList": ["[]"] }""", "the answer is not a price list")]
+    public async Task List_ThatFails_GivesWayToTheTableAndSaysWhy(int status, string answer, string why)
+    {
+        var prices = await AskAsync(Answering((HttpStatusCode)status, answer), Product.VolumeGiB);
+
+        Assert.Equal((0.08m, "us-east-1"), (prices.Of(Product.VolumeGiB), prices.Region));
+        Assert.Equal($"{TheTable} (pricing:GetProducts: {why})", prices.Source);
+    }
+
+    [Fact]
+    public async Task List_WithoutAnAnswerInTime_GivesWayToTheTable()
+    {
+        var prices = await AskAsync(new() { Instead = _ => throw new TaskCanceledException() }, Product.VolumeGiB);
+
+        Assert.Equal($"{TheTable} (pricing:GetProducts: no answer in time)", prices.Source);
+    }
+
+    [Fact]
+    public async Task Cache_ForAWeek_ServesWithoutAnAccount()
+    {
+        await AskAsync(new(Gp3), Product.VolumeGiB);
+        _clock.Now += TimeSpan.FromDays(6);
+        using var unasked = new FakePriceList();
+
+        var cached = await Prices.ForAsync(Settings, _clock, [Product.VolumeGiB], default, "no account", unasked);
+        var more = await Prices.ForAsync(Settings, _clock, [Product.VolumeGiB, Product.Key], default, "no account", unasked);
+        _clock.Now += TimeSpan.FromDays(1);
+        var renewed = await AskAsync(new(Gp3.Replace("0.0928", "0.1", StringComparison.Ordinal)), Product.VolumeGiB);
+
+        Assert.Empty(unasked.Asked);
+        Assert.Equal((0.0928m, "AWS's Price List of 2026-09-01"), (cached.Of(Product.VolumeGiB), cached.Source));
+        Assert.Equal($"{TheTable} (no account)", more.Source);
+        Assert.Equal((0.1m, "AWS's Price List of 2026-09-08"), (renewed.Of(Product.VolumeGiB), renewed.Source));
+    }
+
+    [Fact]
+    public async Task AnswerAndCache_Damaged_NeverFailAndNeverGiveZero()
+    {
+        var (random, cache) = (new Random(1), Path.Combine(_root.Path, ".nuke", "temp", "prices", $"{Region}.json"));
+        await AskAsync(new(Gp3), Product.VolumeGiB);
+        var cached = await File.ReadAllTextAsync(cache);
+        string[] pieces = ["", "0", "-", "null", "\"", "{}", "[]", "9e99", new('9', 40), "\\ud800"];
+        string Damage(string text) => random.Next(text.Length) is var at
+            ? text[..at] + pieces[random.Next(pieces.Length)] + text[Math.Min(text.Length, at + random.Next(12))..]
+            : text;
+
+        for (var round = 0; round < 500; round++)
+        {
+            await File.WriteAllTextAsync(cache, Damage(cached));
+            Assert.True((await AskAsync(new(Damage(Gp3)), Product.VolumeGiB)).Of(Product.VolumeGiB) is null or > 0);
+        }
+    }
+
+    [Fact]
+    public void Table_HasEveryInstanceTypeThatIsAccepted_AndNoOther()
+    {
+        var accepted = InstanceTypes.Instead("")["a type of ".Length..].Split(", e.g.")[0].Split([", ", " or "], StringSplitOptions.None);
+
+        Assert.All(accepted, family => Assert.True(Prices.Table.Of(Product.Instance($"{family}.xlarge")) > 0, family));
+        Assert.Null(Prices.Table.Of(Product.Instance("x2idn.large")));
+    }
+
+    private Task<Prices> AskAsync(FakePriceList list, params Product[] products) =>
+        Prices.ForAsync(Settings, _clock, products, default, wire: list);
+}

@@ -1,0 +1,98 @@
+using Amazon.ECS;
+using Amazon.ECS.Model;
+using Quorum.Kibana;
+using Quorum.Roll;
+using Quorum.Tests.Clients.Access;
+using Quorum.Tests.Smoke;
+using EcsTask = Amazon.ECS.Model.Task;
+using Task = System.Threading.Tasks.Task;
+
+namespace Quorum.Tests.Kibana;
+
+/// <summary>A stopped Kibana, and an ECS that gives a higher count to the former deployment for as long as it lists that one.</summary>
+public sealed class KibanaServiceTests
+{
+    private const string Former = "kibana:1", Next = "kibana:2";
+
+    private readonly List<EcsTask> _started = [];
+    private string _revision = Former;
+    private int _count;
+    private int _looksWithTheFormer;
+
+    [Fact]
+    public async Task Run_AfterTheStopOfAnUpgrade_NeverStartsTheFormerRevision()
+    {
+        var service = new KibanaService(Scripted.Client<IAmazonECS>(Answer), "q", new ManualClock());
+
+        await service.RunAsync(Next, place: new("role", "group", []), default);
+
+        Assert.Equal([Next], _started.Select(task => task.TaskDefinitionArn));
+    }
+
+    /// <summary>The run before was killed between its two calls.</summary>
+    [Fact]
+    public async Task Run_WhileTheFormerDeploymentIsStillListed_NeverStartsTheFormerRevision()
+    {
+        Update(new() { TaskDefinition = Next });
+        var service = new KibanaService(Scripted.Client<IAmazonECS>(Answer), "q", new ManualClock());
+
+        await service.RunAsync(Next, place: new("role", "group", []), default);
+
+        Assert.Equal([Next], _started.Select(task => task.TaskDefinitionArn));
+    }
+
+    private object Answer(object request) => request switch
+    {
+        UpdateServiceRequest update => Update(update),
+        DescribeServicesRequest => new DescribeServicesResponse { Services = [Look()] },
+        DescribeTaskDefinitionRequest asked => new DescribeTaskDefinitionResponse { TaskDefinition = Definition(asked.TaskDefinition) },
+        ListTasksRequest => new ListTasksResponse { TaskArns = _started.ConvertAll(task => task.TaskArn) },
+        DescribeTasksRequest => new DescribeTasksResponse { Tasks = _started },
+        _ => throw new NotSupportedException(request.GetType().Name),
+    };
+
+    private UpdateServiceResponse Update(UpdateServiceRequest request)
+    {
+        if (request.TaskDefinition is not null && request.TaskDefinition != _revision)
+        {
+            _revision = request.TaskDefinition;
+            _looksWithTheFormer = 3;
+        }
+
+        if (request.DesiredCount > _count)
+        {
+            _count = request.DesiredCount.Value;
+            if (_looksWithTheFormer > 0) Start(Former, "STOPPED");
+            Start(_revision, "RUNNING");
+        }
+        return new();
+    }
+
+    private Service Look()
+    {
+        List<Deployment> deployments = [new() { Status = "PRIMARY", TaskDefinition = _revision }];
+        if (_looksWithTheFormer > 0)
+        {
+            _looksWithTheFormer--;
+            deployments.Add(new() { Status = "ACTIVE", TaskDefinition = Former });
+        }
+        return new() { Status = "ACTIVE", TaskDefinition = _revision, DesiredCount = _count, Deployments = deployments };
+    }
+
+    private void Start(string revision, string status) => _started.Add(new()
+    {
+        TaskArn = $"task/{_started.Count}",
+        TaskDefinitionArn = revision,
+        Group = "service:kibana",
+        LastStatus = status,
+        DesiredStatus = status,
+        HealthStatus = HealthStatus.HEALTHY,
+    });
+
+    private static TaskDefinition Definition(string revision) => new()
+    {
+        TaskDefinitionArn = revision,
+        ContainerDefinitions = [new() { Image = "kibana", DockerLabels = new() { [TaskDefinitionSpec.VersionLabel] = "9.1.0" } }],
+        RuntimePlatform = new() { CpuArchitecture = "X86_64" },
+    };
+}

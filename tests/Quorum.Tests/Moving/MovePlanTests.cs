@@ -1,0 +1,417 @@
+using System.Text.Json.Nodes;
+using Quorum.Clients.Elasticsearch;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Moving;
+using Quorum.Tests.Snapshots;
+
+namespace Quorum.Tests.Moving;
+
+public sealed class MovePlanTests
+{
+    private const string Source = "abc";
+    private const string Closed = "index.verified_before_close";
+    private const long GiB = 1L << 30;
+
+    private static readonly MoveRequest All = MoveRequest.Read("backups/prod/", null, null, null, null, isLast: false);
+    private static readonly ShardFacts Shard = new("shop", 0, "p", Documents: 5, Bytes: GiB, LastWrite: 9);
+    private static readonly MoveRequest Last = All with { IsLast = true };
+    private static readonly MoveMark Earlier = new(Source, Taken: 1, HasAliases: false, Writes: 10, GiB);
+    private static readonly MoveMark OfThisSnapshot = Earlier with { Taken = 2 };
+    private static readonly OldState Emptied = new(new Dictionary<string, IndexDescription>(), Primaries());
+
+    [Theory]
+    [InlineData("index.version.created", "6082399", "Elasticsearch 6 created it.*reindex")]
+    [InlineData("index.routing.allocation.require.box", "large", "no node matches .*box: large.*add such nodes")]
+    [InlineData("index.routing.allocation.include._tier_preference", "data_warm", "no node has the role data_warm.*add such nodes")]
+    [InlineData("index.store.type", "snapshot", "searchable snapshot.*reindex")]
+    [InlineData("index.version.created", "7172999", "^$")]
+    public void Index_WithThisSettingOnTheOldCluster_GetsItsReasonAndRemedy(string setting, string value, string expected)
+    {
+        var plan = Plan("shop", "books") with { Old = Old(new() { [setting] = value }, Shard, "books") };
+
+        Assert.Matches(expected, Told(plan));
+        Assert.DoesNotContain(ObstaclesOf(plan), obstacle => obstacle.Index == "books");
+    }
+
+    /// <summary>The law: only an index that this move made, and that is as the move left it, may be overwritten.</summary>
+    [Fact]
+    public void Index_InEachStateHere_IsOverwrittenOnlyWhenTheMoveLeftItSo()
+    {
+        string?[] sources = [null, "other", Source];
+        string[] blocks = ["true", "false"];
+        long?[] lastWrites = [null, 8, 9, 10];
+        var states = from source in sources from block in blocks from last in lastWrites select (source, block, last);
+
+        var overwritten = states.Where(state => Told(Moved(Plan("shop"), state.source, state.block, state.last)) == "");
+
+        Assert.Equal((Source, "true", 9L), Assert.Single(overwritten));
+    }
+
+    [Fact]
+    public void Room_OnAFullCluster_IsNeededOnlyForWhatIsNotHereYet()
+    {
+        var plan = Plan("shop") with { Site = RestorePlanTests.Site(room: 0) };
+
+        Assert.Matches("it needs 2 GiB.*larger volumes", Told(plan));
+        Assert.Empty(Told(Moved(plan)));
+    }
+
+    [Fact]
+    public void Snapshot_OfAPart_NeverStandsForTheWhole()
+    {
+        var part = Plan("books");
+        var older = Plan("books", "shop").Snapshot with { Snapshot = "older", StartTimeInMillis = 1 };
+        var old = Old([], Shard, "books");
+
+        Assert.Matches("lacks shop", Assert.Throws<MoveRefusedException>(() => MoveSnapshot.Choose([older, part.Snapshot], All)).Message);
+        Assert.Matches("^shop: an earlier round", Told(Moved(part)));
+        Assert.Matches("^shop: the old cluster has it", Told(part with { Old = old, Request = All with { IsLast = true } }));
+        Assert.Matches("^shop: .*lacks some", Told(part with { Snapshot = part.Snapshot with { Failures = [new("shop")] } }));
+    }
+
+    [Fact]
+    public void Patterns_WithExclusions_ChooseOnlyUsersIndices() => Assert.Equal(
+        ["shop"], (All with { Except = ["*-test"] }).NamesIn(Plan("shop", "shop-test", ".kibana_1", "quorum-smoke-1").Snapshot));
+
+    [Fact]
+    public void DataStream_IsRefused_WithTheCommandThatBringsIt() =>
+        Assert.Matches("^logs: .*RestoreData .*--restore-indices logs", Told(Plan(".ds-logs-2026.01.01-000001")));
+
+    [Theory]
+    [InlineData("2.11.0", 136_327_827, "from-opensearch")]
+    [InlineData("8.19.0", 8_536_000, "8.19.0 or later")]
+    [InlineData("6.8.23", 6_082_399, "up to 7.x")]
+    public void Snapshot_ThatTheNodesCannotRead_IsRefused(string version, long id, string wayOut)
+    {
+        var snapshot = Plan("shop").Snapshot with { Version = version };
+
+        Assert.Matches(wayOut, Assert.Throws<MoveRefusedException>(() => MoveSnapshot.RequireReadable(snapshot, id, new(8, 17, 2))).WayOut);
+    }
+
+    [Fact]
+    public void Proof_OfAnIndex_FindsEachDifference()
+    {
+        var plan = Moved(Plan("shop"));
+        ShardOrigin[] origins = [new("shop", 0, "snapshot", "last", GiB, 0)];
+        ShardFacts[] others = [Shard with { LastWrite = 10 }, Shard with { LastWrite = null }, Shard with { Documents = 4 }];
+
+        Assert.Null(MoveProof.AgainstSnapshot("shop", origins, "last", new(1, GiB)) ?? Against(Old([], Shard)));
+        Assert.NotNull(MoveProof.AgainstSnapshot("shop", origins, "last", new(1, GiB + 1)));
+        Assert.NotNull(MoveProof.AgainstSnapshot("shop", origins, "another", new(1, GiB)));
+        Assert.NotNull(Against(Old(new() { ["index.creation_date"] = "7" }, Shard)));
+        Assert.All(others, other => Assert.NotNull(Against(Old([], other))));
+
+        Obstacle? Against(OldState old) => MoveProof.AgainstOld(plan.Site.Indices["shop"], plan.Primaries, old);
+    }
+
+    /// <summary>A snapshot beside writers can hold the last write and lack an earlier one.</summary>
+    [Fact]
+    public void Copy_WithTheOldClustersLastWrite_IsKeptOnlyWhileTheSnapshotHasItsSize()
+    {
+        var old = Old([], Shard);
+        var plan = Moved(Plan("shop")) with { Old = old, Here = old.Indices, Request = All with { IsLast = true } };
+        var larger = plan.Snapshot with { IndexDetails = new() { ["shop"] = new(1, GiB + 1) } };
+
+        Assert.Empty(plan.Pending);
+        Assert.Equal(["shop"], (plan with { Snapshot = larger }).Pending);
+    }
+
+    [Fact]
+    public void Mark_OfAnyText_IsNoneOrCanBeWrittenAndShown()
+    {
+        var random = new Random(70);
+        string[] parts = ["", Source, "plain", "aliases", "7", "-1", " 1", "1e3", "999999999999999999", "99999999999999999999"];
+        var texts = Enumerable.Range(0, 5000).Select(_ => string.Join('_', random.GetItems(parts, random.Next(7))));
+        var marks = texts.Select(text => MoveMark.Of(Marked(text))).OfType<MoveMark>().ToList();
+
+        Assert.NotEmpty(marks);
+        Assert.All(marks, mark => Assert.Equal(mark, MoveMark.Of(Marked($"{mark}"))));
+        Assert.All(marks, mark => Assert.NotNull(OpenMove.Among([Marked($"{mark}")])));
+
+        static IndexSettings Marked(string text) => new("shop", new Dictionary<string, string> { [MoveMark.Setting] = text });
+    }
+
+    [Theory]
+    [InlineData("a")]
+    [InlineData("ä")]
+    public void Names_OfAnyLength_AreBatchedWithinARequestLine(string letter)
+    {
+        var names = Enumerable.Range(1, 127).Select(length => string.Concat(Enumerable.Repeat(letter, length))).ToList();
+        var batches = ElasticsearchClient.InBatches(names).ToList();
+
+        Assert.Equal(names, batches.SelectMany(batch => batch.Split(',')));
+        Assert.All(batches, batch => Assert.InRange(Uri.EscapeDataString(batch).Length, 1, 3900));
+    }
+
+    [Fact]
+    public void Options_ThatAreWrong_AreToldAtOnceWithoutThePassword()
+    {
+        var refused = Assert.Throws<InputException>(
+            () => MoveRequest.Read("backups/../x", "Shop", "a b", "A", "https://ann:hunter22@old.example.com", isLast: true));
+
+        Assert.Equal(5, refused.Problems.Count);
+        Assert.DoesNotMatch("hunter22", refused.ToString());
+        Assert.Throws<InputException>(() => MoveRequest.Read("backups/prod/", null, null, null, null, isLast: true));
+    }
+
+    [Fact]
+    public void Copy_ThatIsNotAsTheMoveLeftIt_GetsTheRemedyThatFits()
+    {
+        var lifted = Moved(Plan("shop"), block: "false");
+        var silent = Moved(Plan("shop"), lastWrite: null);
+        var alias = Plan("shop") with { Site = Plan().Site with { Names = new HashSet<string> { "shop" } } };
+
+        Assert.Matches("^shop: an alias or a data stream has that name", Told(alias));
+        Assert.Matches("lifted here; put it back", Told(lifted));
+        Assert.Matches("lifted here; .*delete it here", Told(With(lifted, Earlier with { Writes = null })));
+        Assert.Matches("a shard of it does not answer", Told(silent));
+        Assert.Matches("from a newer snapshot", Told(With(Moved(Plan("shop")), Earlier with { Taken = 3 })));
+    }
+
+    [Fact]
+    public void Copy_ThatAnInterruptedRoundLeftClosedOrUncounted_StopsNoRound()
+    {
+        var silent = Moved(Plan("shop"), lastWrite: null);
+        var closed = With(With(silent, OfThisSnapshot), Closed, "true");
+
+        Assert.Empty(Told(closed with { Old = Old([], Shard), Request = Last }));
+        Assert.Empty(Told(With(silent, Earlier with { Writes = null })));
+        Assert.Empty(Told(With(Moved(Plan("shop")), Earlier with { Writes = null })));
+    }
+
+    [Fact]
+    public void Room_ForACopyThatGrows_CountsItsReplicas()
+    {
+        var plan = With(Moved(Plan("shop") with { Site = RestorePlanTests.Site(room: 0) }), "index.number_of_replicas", "2");
+
+        Assert.Matches("it needs 6 GiB", Told(Sized(plan, new(1, 3 * GiB))));
+    }
+
+    [Fact]
+    public void Index_HereWhoseOriginalIsGone_IsDeletedOnlyAsAChosenCopyThatASnapshotCanBringBack()
+    {
+        var gone = Moved(Plan("books")) with { Old = Emptied, Saved = new HashSet<string> { "shop" } };
+        var unsaved = gone with { Saved = new HashSet<string>() };
+
+        Assert.Equal(["shop"], gone.Expired);
+        Assert.Empty(Told(gone));
+        Assert.Empty(unsaved.Expired);
+        Assert.Matches("^shop: only its copy here is left", Told(unsaved));
+        Assert.Empty((gone with { Old = Old([], Shard) }).Expired);
+        Assert.Empty((gone with { Request = All with { Except = ["shop"] } }).Expired);
+        Assert.Empty(Moved(gone, source: null).Expired);
+        Assert.Empty(Moved(gone, source: "other").Expired);
+    }
+
+    /// <summary>The address may be that of another cluster, which never had the index.</summary>
+    [Fact]
+    public void Copy_ThatTheSnapshotHoldsAndTheOldClusterLacks_IsDeletedOnlyByTheLastRound()
+    {
+        var plan = Moved(Plan("shop")) with { Old = Emptied, Saved = new HashSet<string> { "shop" } };
+
+        Assert.Empty(plan.Expired);
+        Assert.Equal(["shop"], (plan with { Request = Last }).Expired);
+    }
+
+    [Fact]
+    public void Original_ThatIsClosedOrNotChosen_StaysBehind()
+    {
+        var closed = Plan("shop", "books") with { Old = Old(new() { [Closed] = "true" }, Shard, "books") };
+
+        Assert.Equal(["books"], closed.Indices);
+        Assert.Empty(Told(closed));
+        Assert.Matches("^shop: it has been closed on the old cluster", Told(Moved(closed)));
+        Assert.Empty(Told(Plan("books") with { Old = Old([], Shard, "books"), Request = Last with { Except = ["shop"] } }));
+    }
+
+    [Theory]
+    [InlineData("wages", "^wages: the login may not see it")]
+    [InlineData("left-out", "^$")]
+    [InlineData("partial-.ds-logs-2026.01.01-000001", "^$")]
+    public void Original_ThatTheLoginMayNotSee_StopsTheLastRoundIfItIsToMove(string index, string expected)
+    {
+        var old = Old([], Shard) with { Primaries = Primaries(Shard, Shard with { Index = index }) };
+
+        Assert.Matches(expected, Told(Moved(Plan("shop")) with { Old = old, Request = Last with { Except = ["left-out"] } }));
+    }
+
+    [Theory]
+    [InlineData("3", false, "^$")]
+    [InlineData("3", true, "^shop: .*this snapshot lacks it")]
+    [InlineData("1", false, "^shop: .*this snapshot lacks it")]
+    public void Original_ThatTheSnapshotLacks_CanWaitOnlyIfItIsYoungerAndARoundFollows(string created, bool isLast, string expected)
+    {
+        var old = Old(new() { [OldState.Created] = created }, Shard, "books");
+
+        Assert.Matches(expected, Told(Plan("books") with { Old = old, Request = All with { IsLast = isLast } }));
+    }
+
+    [Theory]
+    [InlineData("200", "^$", "another index of that name")]
+    [InlineData("2000", "this snapshot lacks it", "this snapshot lacks it")]
+    public void Original_DatedJustAfterASnapshotWithItsName_IsJudgedByItsCopy(string created, string atFirst, string withANamesake)
+    {
+        var plan = Plan("shop") with { Old = Old(new() { [OldState.Created] = created }, Shard), Request = Last };
+
+        Assert.Matches(atFirst, Told(plan));
+        Assert.Matches(withANamesake, Told(With(Moved(plan), OfThisSnapshot)));
+    }
+
+    [Fact]
+    public void Copy_FromThisSnapshot_MayLagUntilTheLastRoundButNeverBeOfAnotherIndex()
+    {
+        var lagging = With(Moved(Plan("shop")), OfThisSnapshot) with { Old = Old([], Shard with { LastWrite = 10 }) };
+
+        Assert.Empty(Told(lagging));
+        Assert.Matches("has had 10 writes, and on the old cluster 11", Told(lagging with { Request = Last }));
+        Assert.Matches("another index of that name", Told(lagging with { Old = Old(new() { [OldState.Created] = "1" }, Shard) }));
+    }
+
+    [Fact]
+    public void Copy_FromThisSnapshot_IsRestoredAgainOnlyByALastRoundThatCannotCompareIt()
+    {
+        var old = Old([], Shard);
+        var come = With(Moved(Plan("shop")), OfThisSnapshot with { Bytes = null });
+
+        Assert.Empty(come.Pending);
+        Assert.Equal(["shop"], (come with { Request = Last }).Pending);
+        Assert.Empty((come with { Request = Last, Old = old, Here = old.Indices }).Pending);
+    }
+
+    [Fact]
+    public void Copy_OfTheSnapshotsSize_IsRestoredWhenItsOriginalHasALaterWriteOrHasRolledOver()
+    {
+        var plan = Moved(Plan("shop")) with { Here = Old([], Shard).Indices };
+
+        Assert.Equal(["shop"], (plan with { Old = Old([], Shard with { LastWrite = 10 }) }).Pending);
+        Assert.Equal(["shop"], (plan with { Old = Old(new() { ["index.lifecycle.indexing_complete"] = "true" }, Shard) }).Pending);
+    }
+
+    [Theory]
+    [InlineData(0, false)]
+    [InlineData(1, false)]
+    [InlineData(2, true)]
+    public void Copy_OfOneShard_IsMadeAnewOnlyForASnapshotThatTellsAnotherNumber(int shards, bool expected) =>
+        Assert.Equal(expected, Sized(Moved(Plan("shop")), new(shards, GiB)).HasOtherShards("shop"));
+
+    [Theory]
+    [InlineData("now", "ours", true, false)]
+    [InlineData("now", "shop", false, false)]
+    [InlineData("now", "shop", true, true)]
+    [InlineData(".kibana", ".kibana_1", false, true)]
+    public void Aliases_OfASnapshot_ComeOnlyWhereTheyDisturbNone(string alias, string holder, bool shopBroughtItsOwn, bool expected)
+    {
+        var plan = With(Moved(Plan("shop")), Earlier with { HasAliases = shopBroughtItsOwn });
+        plan = plan with { Site = plan.Site with { Aliases = new Dictionary<string, string[]> { [alias] = [holder] } } };
+
+        Assert.Equal(expected, plan.TakesSnapshotsAliases);
+        Assert.False((plan with { Old = Old([], Shard) }).TakesSnapshotsAliases);
+    }
+
+    [Theory]
+    [InlineData("shop", null, null, "^whole$")]
+    [InlineData("*", null, "first", "^first$")]
+    [InlineData("*", null, "running", "no finished snapshot named running")]
+    [InlineData("*", null, null, "The newest snapshot, part, lacks shop")]
+    [InlineData("shop+boks", null, "whole", "has no index boks")]
+    [InlineData("shop", "shop", "whole", "has no index that is not left out")]
+    public void Snapshot_OfARound_IsAFinishedOneThatHoldsWhatIsChosen(string indices, string? except, string? named, string expected)
+    {
+        var whole = Plan("books", "shop").Snapshot with { Snapshot = "whole" };
+        SnapshotContent[] all =
+        [
+            whole with { Snapshot = "first", StartTimeInMillis = 1 },
+            whole,
+            whole with { Snapshot = "part", StartTimeInMillis = 3, Indices = ["books"] },
+            whole with { Snapshot = "running", StartTimeInMillis = 4, State = "IN_PROGRESS" },
+        ];
+        var request = MoveRequest.Read("backups/prod/", indices, except, named, null, isLast: false);
+        var chosen = "";
+
+        var refusal = Record.Exception(() => chosen = MoveSnapshot.Choose(all, request).Snapshot);
+
+        Assert.Matches(expected, refusal?.Message ?? chosen);
+    }
+
+    [Theory]
+    [InlineData("7.17.29")]
+    [InlineData("8.17.0-8.17.2")]
+    [InlineData("")]
+    public void Snapshot_OfAReadableOrUnknownVersion_IsNotRefused(string version) =>
+        Assert.Null(Record.Exception(() => MoveSnapshot.RequireReadable(Plan().Snapshot with { Version = version }, 0, new(8, 17, 2))));
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(2)]
+    public void Proof_WithoutTheSizeOfEachShard_ComparesNoSizes(int savedShards) =>
+        Assert.Null(MoveProof.AgainstSnapshot("shop", [new("shop", 0, "snapshot", "last", GiB, 0)], "last", new(savedShards, 0)));
+
+    [Fact]
+    public void Proof_OfAnIndex_NeedsAnAnswerOfEachShardOnBothSides()
+    {
+        var copy = Moved(Plan("shop")).Site.Indices["shop"];
+        var second = Shard with { Shard = 1 };
+        var wider = Old([], Shard) with { Primaries = Primaries(Shard, second) };
+
+        Assert.Null(Against(null, Shard));
+        Assert.Matches("does not answer here", Against(null));
+        Assert.Matches("does not answer here", Against(null, Shard, second with { LastWrite = null }));
+        Assert.Matches("does not answer on the old cluster", Against(Old([], Shard with { LastWrite = null }), Shard));
+        Assert.Matches("another index of that name", Against(wider, Shard));
+
+        string? Against(OldState? old, params ShardFacts[] here) => MoveProof.AgainstOld(copy, Primaries(here), old)?.What;
+    }
+
+    private static string Told(MovePlan plan) =>
+        string.Join('\n', ObstaclesOf(plan).Select(obstacle => $"{obstacle.Index}: {obstacle.What}; {obstacle.Remedy}"));
+
+    private static List<Obstacle> ObstaclesOf(MovePlan plan) =>
+        [.. new RoundObstacles(plan).Find(), .. plan.Old is null ? [] : new LastRoundObstacles(plan, plan.Old).Find()];
+
+    /// <summary>Only the index shop has these settings.</summary>
+    private static OldState Old(JsonObject settings, ShardFacts shard, params string[] others)
+    {
+        var plain = others.Select(name => new IndexDescription(name, new([], []), []));
+        IndexDescription[] all = [new("shop", new([], settings), []), .. plain];
+        return new(all.ToDictionary(index => index.Name), all.ToLookup(index => index.Name, index => shard with { Index = index.Name }));
+    }
+
+    private static MovePlan Plan(params string[] indices)
+    {
+        var snapshot = new SnapshotContent("newest", "SUCCESS", indices, "7.17.29")
+        {
+            StartTimeInMillis = 2,
+            IndexDetails = indices.ToDictionary(index => index, _ => new IndexDetail(1, GiB)),
+        };
+        return new(All, Source, snapshot, RestorePlanTests.Site(role: "data_content"), Primaries());
+    }
+
+    private static MovePlan Moved(MovePlan plan, string? source = Source, string block = "true", long? lastWrite = 9)
+    {
+        var settings = new Dictionary<string, string> { [MoveMark.Block] = block };
+        if (source is not null) settings[MoveMark.Setting] = $"{Earlier with { Source = source }}";
+
+        var indices = new Dictionary<string, IndexSettings> { ["shop"] = new("shop", settings) };
+        return plan with
+        {
+            Site = plan.Site with { Indices = indices, Names = indices.Keys.ToHashSet() },
+            Primaries = Primaries(Shard with { LastWrite = lastWrite }),
+        };
+    }
+
+    private static MovePlan With(MovePlan moved, MoveMark mark) => With(moved, MoveMark.Setting, $"{mark}");
+
+    /// <summary>Gives the copy of shop a setting.</summary>
+    private static MovePlan With(MovePlan moved, string setting, string value)
+    {
+        var settings = new Dictionary<string, string>(moved.Site.Indices["shop"].All) { [setting] = value };
+        var indices = new Dictionary<string, IndexSettings> { ["shop"] = new("shop", settings) };
+        return moved with { Site = moved.Site with { Indices = indices } };
+    }
+
+    private static MovePlan Sized(MovePlan plan, IndexDetail shop) =>
+        plan with { Snapshot = plan.Snapshot with { IndexDetails = new() { ["shop"] = shop } } };
+
+    private static ILookup<string, ShardFacts> Primaries(params ShardFacts[] shards) => shards.ToLookup(shard => shard.Index);
+}

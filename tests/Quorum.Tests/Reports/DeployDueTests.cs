@@ -1,0 +1,31 @@
+using Quorum.Cluster.Expiry;
+using Quorum.Foundation;
+using Quorum.Reports;
+using Quorum.Running;
+
+namespace Quorum.Tests.Reports;
+
+/// <summary>The step output by which the weekly workflow starts a deployment.</summary>
+public sealed class DeployDueTests : IDisposable
+{
+    private readonly string _outputs = Path.GetTempFileName();
+
+    public void Dispose() => File.Delete(_outputs);
+
+    [Theory]
+    [InlineData(true, -1, "true")]
+    [InlineData(true, 1, "false")]
+    [InlineData(false, -1, "false")]
+    public void Output_AlsoOfAFailedRun_IsTrueOnlyWhenDeployRenewsWhatIsDue(bool byDeploy, int dueInDays, string expected)
+    {
+        var now = DateTimeOffset.UnixEpoch;
+        var ending = new Ending("kind", "it", now.AddDays(9), Advice.Deploy) { ByDeploy = byDeploy, DueFrom = now.AddDays(dueInDays) };
+        var results = new RunResults();
+        results.Keep<EndingList>(new(now, [ending], Unread: []));
+        var github = GitHubActionsTests.Active(summary: "", _outputs, TextWriter.Null, new Redaction());
+
+        new StepOutputs(github, results).Write(SampleReport.Of(failed: true));
+
+        Assert.Matches($@"(?m)^deploy-due(=|<<\S+\r?\n){expected}\r?$", File.ReadAllText(_outputs));
+    }
+}

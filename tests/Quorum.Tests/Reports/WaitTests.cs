@@ -1,0 +1,100 @@
+using Quorum.Foundation;
+using Quorum.Reporting;
+using Quorum.Tests.Images;
+using Quorum.Tests.Smoke;
+
+namespace Quorum.Tests.Reports;
+
+/// <summary>No wait is silent, also where there is no terminal.</summary>
+public sealed class WaitTests
+{
+    private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
+
+    private readonly StringWriter _output = new();
+    private readonly ManualClock _clock = new();
+    private readonly LiveProgress _display;
+
+    public WaitTests() => _display = new(Terminal.Create(_output, redirected: true, _ => null), _clock, everything: false);
+
+    private string[] Lines => _output.ToString().Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+
+    [Fact]
+    public async Task Wait_InALog_SaysWhatForAndHowLongAgainAndAgain()
+    {
+        var wait = new Wait("the bastion's agent", TimeSpan.FromSeconds(80), Second, _clock);
+
+        var held = await _display.ShowAsync(name: null, async _ => await wait.UntilAsync(TickAsync, default));
+
+        Assert.False(held);
+        Assert.Equal(
+            [
+                "12:00:25 waiting for the bastion's agent: 25 s of at most 1 m 20 s",
+                "12:00:50 waiting for the bastion's agent: 50 s of at most 1 m 20 s",
+                "12:01:15 waiting for the bastion's agent: 1 m 15 s of at most 1 m 20 s",
+            ],
+            Lines);
+    }
+
+    /// <summary>A roll reports each decision once, and may then wait for two hours.</summary>
+    [Fact]
+    public async Task Work_ThatReportsNothingMore_IsRepeatedWithItsTime()
+    {
+        await _display.ShowAsync(name: null, async progress =>
+        {
+            await PassAsync(25);
+            progress.Report(new("es-a1", "recovering"));
+            await new Wait("something that has ended", 3 * Second, Second, _clock).UntilAsync(TickAsync, default);
+            await PassAsync(50);
+            return 0;
+        });
+
+        Assert.Equal(
+            [
+                "12:00:25 Deploy: still working (begun 25 s ago)",
+                "12:00:50 Deploy: still working (25 s ago: es-a1: recovering)",
+                "12:01:15 Deploy: still working (50 s ago: es-a1: recovering)",
+            ],
+            Lines);
+    }
+
+    [Fact]
+    public async Task Looks_UntilTheLimit_BeginAtOnceAndGrowToTheLongestPause()
+    {
+        var wait = new Wait("a snapshot", 12 * Second, Wait.Growing(2 * Second, 4 * Second), _clock);
+
+        Assert.Equal([0, 2, 5, 9, 13], await wait.LooksAsync(default).Select(waited => waited.TotalSeconds).ToListAsync());
+    }
+
+    /// <summary>These pause for a fixed time, repeat a call, or are the drivers, whose decisions are reported.</summary>
+    [Fact]
+    public void Sources_ThatPauseWithoutAWait_AreOnlyTheKnownOnes()
+    {
+        string[] known =
+        [
+            "AwsPace", "BastionProof", "DrillExercise", "ElasticsearchAdapter", "ElasticsearchTransport", "IClock", "MemberFinder",
+            "ProofClients", "PulumiUpdates", "RequestQueue", "ReshapeDriver", "RollActions.Reading", "RollDriver", "RollLock", "RunCommand",
+            "SessionTunnels", "SsmAccess", "StatusView", "Wait", "WipeSlotCommand",
+        ];
+
+        var pausing = Directory.EnumerateFiles(Path.Combine(Repository.Root, "src"), "*.cs", SearchOption.AllDirectories)
+            .Where(file => File.ReadAllText(file).Contains(".Delay(", StringComparison.Ordinal));
+
+        Assert.Equal(known, pausing.Select(Path.GetFileNameWithoutExtension).Order(StringComparer.Ordinal));
+    }
+
+    // The test ticks in the place of the timer.
+    private Task<bool> TickAsync()
+    {
+        _display.Tick("Deploy");
+        return Task.FromResult(false);
+    }
+
+    private async Task PassAsync(int seconds)
+    {
+        for (var second = 0; second < seconds; second++)
+        {
+            await _clock.Delay(Second, default);
+            await TickAsync();
+        }
+    }
+}

@@ -1,0 +1,76 @@
+using Quorum.Foundation;
+using Quorum.Input.Settings;
+using Quorum.Reporting;
+using Quorum.Reports;
+
+namespace Quorum.Tests.Reports;
+
+public sealed class WorkflowInputsTests
+{
+    private const string Start = "gh workflow run ops-deploy.yml", ForProduction = $"{Start} -f options-for=production";
+
+    private readonly Dictionary<string, string> _variables = new()
+    {
+        [WorkflowInputs.EnvironmentVariable] = "production",
+        ["GITHUB_WORKFLOW_REF"] = "octo/search/.github/workflows/ops-deploy.yml@refs/heads/main",
+    };
+
+    [Theory]
+    [InlineData("Deploy", "if you mean it: ./build.sh Deploy --profile prod --confirm search", "confirm=search")]
+    [InlineData("Deploy --allow a", "./build.sh Deploy --allow a+b, then look", "allow=a+b")]
+    [InlineData("Deploy --confirm search", "or, knowing the risk, --allow-versions x+y.", "confirm=search -f allow-versions=x+y")]
+    [InlineData("RefreshInstances", "or accept it: --skip-rules capacity", "skip-rules=capacity -f refresh-instances=true")]
+    public void Advice_AfterARefusal_IsAStartForTheSameCommitWithAllOptions(string typed, string advice, string inputs) =>
+        Assert.Contains($"\n- `{ForProduction} -f {inputs} -f commit=abc1234`\n", Render(typed, StageResult.Failed, advice));
+
+    [Theory]
+    [InlineData("restart them, then ./build.sh Deploy --clients-restarted", $"{ForProduction} -f clients-restarted=true")]
+    [InlineData("./build.sh RefreshInstances --profile prod", $"{Start} -f refresh-instances=true")]
+    public void Advice_AfterASuccess_IsForTheNewestCommitAndRepeatsNoConsent(string advice, string start) =>
+        Assert.EndsWith($"\n- `{start}`\n", Render("Deploy --confirm search", StageResult.Changed, advice));
+
+    [Theory]
+    [InlineData("./build.sh RestoreData --confirm search")]
+    [InlineData("./build.sh Rollback --allow-versions downgrade: it may refuse")]
+    [InlineData("./build.sh Deploy --profile prod continues where it stopped")]
+    public void Advice_OfAnotherCommandOrWithoutOptions_GivesTheWorkflowNothing(string advice) =>
+        Assert.Empty(Render("Deploy", StageResult.Failed, advice));
+
+    [Theory]
+    [InlineData("production", "both", " -f only=production")]
+    [InlineData("staging", "both", "")]
+    [InlineData("staging", "staging", " -f only=staging")]
+    [InlineData("production", "", "")]
+    public void Advice_AfterTheTimeRanOut_GoesOnWithTheSameCommit(string environment, string only, string input)
+    {
+        _variables[WorkflowInputs.EnvironmentVariable] = environment;
+        _variables[WorkflowInputs.OnlyVariable] = only;
+
+        var summary = Render("Deploy", StageResult.Failed, "./build.sh Deploy goes on from here", RunStop.OutOfTime);
+
+        Assert.EndsWith($"\n- `{Start} -f commit=abc1234{input}`\n", summary);
+    }
+
+    [Fact]
+    public void Job_WithoutTheInputs_IsToldNone()
+    {
+        _variables.Remove(WorkflowInputs.EnvironmentVariable);
+
+        Assert.Empty(Render("Deploy", StageResult.Failed, "./build.sh Deploy --confirm search"));
+    }
+
+    private string Render(string typed, StageResult result, string advice, RunStop? stop = null)
+    {
+        Invocation.Current = Setting.Run("prod", typed.Split(' '));
+        var report = new RunReport
+        {
+            ClusterName = "search",
+            Profile = "prod",
+            At = default,
+            Stages = [new("RollService", result, "", [], default, default, [advice])],
+        };
+        if (stop is { } why) report = report with { Subject = report.Subject with { Stop = why } };
+
+        return new WorkflowInputs(_variables.GetValueOrDefault, () => "abc1234").Render(report);
+    }
+}

@@ -1,0 +1,34 @@
+using System.Diagnostics;
+using Quorum.Roll;
+
+namespace Quorum.Tests.Roll;
+
+public sealed class WipeScriptTests
+{
+    private const string Future = "99999999999", Untouched = ".hidden .quorum-lock .quorum-slot indices lost+found";
+
+    [Theory]
+    [InlineData("es-a1", Future, false, ".quorum-lock .quorum-slot lost+found")]
+    [InlineData("es-b1", Future, false, Untouched)]
+    [InlineData("es-a1", "1", false, Untouched)]
+    [InlineData("es-a1", Future, true, Untouched)]
+    public async Task Script_OnlyInTimeOnItsOwnUnusedVolume_EmptiesIt(string slot, string deadline, bool inUse, string left)
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "it needs bash and flock");
+        var volume = Directory.CreateTempSubdirectory("quorum-wipe-");
+        volume.CreateSubdirectory("indices/0");
+        volume.CreateSubdirectory("lost+found");
+        // Written by another process: this one's file locks could live on in a child that another test is starting.
+        const string prepare = "echo es-a1 | tee .quorum-slot .quorum-lock >.hidden; exec \"$@\"";
+        string[] node = inUse ? ["flock", "--close", ".quorum-lock"] : [];
+        string[] arguments =
+            ["-c", prepare, "-", .. node, "bash", "-c", VolumeWipe.Script, "-", volume.FullName, slot, deadline];
+
+        using var run = Process.Start(new ProcessStartInfo("bash", arguments) { WorkingDirectory = volume.FullName })!;
+        await run.WaitForExitAsync();
+
+        var found = string.Join(' ', volume.GetFileSystemInfos().Select(each => each.Name).Order(StringComparer.Ordinal));
+        volume.Delete(recursive: true);
+        Assert.Equal((left, left == Untouched), (found, run.ExitCode != 0));
+    }
+}

@@ -1,0 +1,54 @@
+using System.Text.RegularExpressions;
+using Quorum.Foundation;
+using Quorum.Running.Unfinished;
+using Quorum.Tests.Images;
+
+namespace Quorum.Tests.Running;
+
+/// <summary>The table of unfinished commands, and its copy in the manual.</summary>
+public sealed class AllWorksTests
+{
+    private const string Head = "| unfinished | running it again | finished by | dropped by | refused meanwhile |\n";
+
+    /// <summary>Deploy arrives as its stages.</summary>
+    private static readonly string[] Commands = [.. AllWorks.Table.SelectMany(kind => kind.Commands).Except(["Deploy"])];
+
+    [Fact]
+    public void Command_ThatTheTableLacks_RunsBesideNothing()
+    {
+        Assert.All(Commands, earlier => Assert.Equal(Meeting.Waits, Meet("Defragment", earlier)));
+
+        var notRefused = Commands.Where(arriving => Meet(arriving, "Defragment") != Meeting.Waits);
+        Assert.Equal(["Destroy", "RenewCertificates", "RestoreData", "Snapshot", "StartSlots", "WipeSlot"], notRefused.Order());
+    }
+
+    [Fact]
+    public void Manual_OnUnfinishedCommands_HasTheTable()
+    {
+        var file = Path.Combine(Repository.Root, "docs", "when-a-run-fails.md");
+        var table = $"{Head}| --- | --- | --- | --- | --- |\n{string.Concat(AllWorks.Table.Select(Row))}";
+        var place = new Regex(@"(?m)^\| unfinished .*\n(\|.*\n)+");
+        if (Environment.GetEnvironmentVariable("QUORUM_ACCEPT") == "1") File.WriteAllText(file, place.Replace(Page(), table));
+
+        Assert.True(place.Match(Page()).Value == table, $"{file} is not up to date. Run this test with QUORUM_ACCEPT=1.");
+
+        string Page() => File.ReadAllText(file).ReplaceLineEndings("\n");
+    }
+
+    /// <summary>The option makes the arriving command differ from an unfinished one of the same name.</summary>
+    private static Meeting Meet(string arriving, string earlier) =>
+        AllWorks.Meet(Advice.To(arriving).With("--other"), new(earlier, "ann", DateTimeOffset.UnixEpoch));
+
+    private static string Row(WorkKind kind)
+    {
+        var refused = Commands.Where(arriving => Meet(arriving, kind.Commands[0]) == Meeting.Waits);
+        MeetingRule[] rules = [new(Meeting.Waits, [.. refused]), .. kind.Rules];
+        return $"| {Code(kind.Commands)} | {kind.Again} | {Cell(Meeting.Resumes)} | {Cell(Meeting.Drops)} | {Cell(Meeting.Waits)} |\n";
+
+        string Cell(Meeting how) => string.Join("; ", rules.Where(rule => rule.Meeting == how && rule.Commands is not []).Select(Said));
+    }
+
+    private static string Said(MeetingRule rule) => Code(rule.Commands) + (rule.Condition is null ? "" : $" if {rule.Condition}");
+
+    private static string Code(string[] commands) => string.Join(", ", commands.Select(command => $"`{command}`"));
+}

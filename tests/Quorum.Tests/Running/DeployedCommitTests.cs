@@ -1,0 +1,208 @@
+using Quorum.Clients.Git;
+using Quorum.Cluster.Deployments;
+using Quorum.Foundation;
+using Quorum.History;
+using Quorum.Tests.Images;
+using Quorum.Updates;
+
+namespace Quorum.Tests.Running;
+
+/// <summary>Which checkouts know what was deployed. The clones are real ones.</summary>
+public sealed class DeployedCommitTests : IDisposable
+{
+    private readonly TempFolder _folder = new();
+
+    public DeployedCommitTests()
+    {
+        Run(_folder.Path, "init", "--quiet", "ours");
+        Commit(Ours, "first");
+        Commit(Ours, "second");
+    }
+
+    private MainBranch AtADesk => new("main", Ours, _ => null);
+
+    private string Ours => _folder["ours"];
+
+    private string Theirs => _folder["theirs"];
+
+    public void Dispose()
+    {
+        // Git makes its objects read-only, and Windows then refuses to delete them.
+        foreach (var file in Directory.GetFiles(_folder.Path, "*", SearchOption.AllDirectories))
+            File.SetAttributes(file, FileAttributes.Normal);
+
+        _folder.Dispose();
+    }
+
+    [Fact]
+    public void Checkout_AheadOrWithOwnEdits_KnowsIt()
+    {
+        var deployed = Deploy();
+        Clone();
+        Commit(Theirs, "third");
+        _folder.Write("theirs/cluster/edit", "");
+
+        Assert.Null(WhyUnknown(deployed, Theirs));
+    }
+
+    [Fact]
+    public void Checkout_BehindOrRewritten_DoesNotKnowIt()
+    {
+        var deployed = Deploy();
+        Clone();
+
+        Run(Theirs, "reset", "--quiet", "--hard", "HEAD~1");
+        Assert.Contains("is older than", WhyUnknown(deployed, Theirs), StringComparison.Ordinal);
+
+        Commit(Theirs, "second, squashed");
+        Assert.Contains("does not contain", WhyUnknown(deployed, Theirs), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Checkout_ShallowOrWithoutGit_CannotShowIt()
+    {
+        var deployed = Deploy();
+        Commit(Ours, "third");
+        Clone("--depth", "1");
+
+        Assert.Contains("shallow", WhyUnknown(deployed, Theirs), StringComparison.Ordinal);
+        Assert.Contains("without git", WhyUnknown(deployed, _folder.Path), StringComparison.Ordinal);
+        Assert.Null(DeployedCommit.Of(_folder.Path, AtADesk));
+    }
+
+    [Fact]
+    public void Edits_ThatWereDeployed_AreKnownOnlyWhereTheyWereMade()
+    {
+        Clone();
+        _folder.Write("ours/cluster/edit", "");
+        var deployed = Deploy();
+
+        Assert.Contains("of this checkout", WhyUnknown(deployed, Ours), StringComparison.Ordinal);
+        Assert.Contains("of another checkout", WhyUnknown(deployed, Theirs), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Edits_OfOtherTeamsInTheRepository_DoNotCount()
+    {
+        _folder.Write("ours/search/cluster/users.json", "{}");
+        Run(Ours, "add", "--all");
+        Commit(Ours, "the cluster");
+        _folder.Write("ours/shop/cluster/edit", "");
+        _folder.Write("ours/search/notes.md", "");
+        var search = new Checkout(_folder["ours/search"]);
+        Assert.False(search.IsDirty());
+
+        _folder.Write("ours/search/cluster/users.json", "edited");
+        Assert.True(search.IsDirty());
+        Assert.Equal("{}", search.Show(search.Head()!, _folder["ours/search/cluster/users.json"]));
+        search.Export(search.Head()!, "cluster", _folder.Path);
+        Assert.Equal("{}", File.ReadAllText(_folder["cluster/users.json"]));
+    }
+
+    /// <summary>The deployed commit is dated before or after every other one, so that its time can contradict the history.</summary>
+    [Theory]
+    [InlineData(0L)]
+    [InlineData(long.MaxValue)]
+    public void Checkout_OfTheMainBranchsWorkflow_IsOlderByItsHistoryAndOnlyInAShallowCloneByItsTime(long time)
+    {
+        var deployed = new DeployedCommit(new DatedCommit(Deploy().Id, time));
+        var unknown = new DeployedCommit(new DatedCommit(new('a', 40), time));
+        Clone();
+        Run(Theirs, "reset", "--quiet", "--hard", "HEAD~1");
+
+        Assert.False(IsOlder(deployed, Ours));
+        Assert.True(IsOlder(deployed, Theirs));
+        Assert.False(IsOlder(unknown, Ours));
+        Run(_folder.Path, "clone", "--quiet", "--no-local", "--depth", "1", "ours", "shallow");
+        Assert.Equal(time > 0, IsOlder(unknown, _folder["shallow"]));
+        Assert.False(IsOlder(unknown, _folder.Path));
+        Assert.False(unknown.Commit.IsNewerThan(new(_folder.Path)));
+
+        static bool IsOlder(DeployedCommit commit, string root) =>
+            Gap.Between(commit, root, isMainsWorkflow: true, Advice.Deploy)?.Why.Contains("is older than") == true;
+    }
+
+    [Fact]
+    public void Checkout_ShallowAndOlder_IsToldThatItIsOlder()
+    {
+        Clone("--depth", "1");
+
+        Assert.Contains("is older than", WhyUnknown(new(new DatedCommit(new('a', 40), long.MaxValue)), Theirs), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("refs/heads/main", "", "work/search", true, false)]
+    [InlineData("refs/heads/feature", "", "work", false, false)]
+    [InlineData("refs/pull/7/merge", "main", "work", false, true)]
+    [InlineData("refs/heads/main", "", "elsewhere", false, false)]
+    [InlineData("refs/heads/main-2", "", "work", false, false)]
+    [InlineData("refs/pull/7/merge", "main-2", "work", false, false)]
+    [InlineData("refs/pull/7/merge", "main", "elsewhere", false, false)]
+    public void Workflow_OnARef_IsTheMainBranchOnlyInItsOwnCheckout(
+        string reference, string target, string root, bool isMain, bool isPreview)
+    {
+        var variables = new Dictionary<string, string>
+        {
+            ["GITHUB_ACTIONS"] = "true",
+            ["GITHUB_WORKSPACE"] = _folder["work"],
+            ["GITHUB_REF"] = reference,
+            ["GITHUB_BASE_REF"] = target,
+        };
+
+        var main = new MainBranch("main", _folder[root], variables.GetValueOrDefault);
+
+        Assert.Equal((isMain, isPreview), (main.IsCheckedOut, main.IsPreviewed));
+
+        variables.Remove("GITHUB_ACTIONS");
+        Assert.False(main.IsWorkflowsCheckout);
+    }
+
+    [Fact]
+    public void Parse_AnyText_GivesOnlyAnIdThatGitCannotTakeForAnOption()
+    {
+        string[] words = [new('a', 40), new('-', 40), "edited-in", "made", "after", "base", "files", "7", "--all", "", "\n", "é", "0f"];
+        var random = new Random(56);
+        var texts = Enumerable.Range(0, 20_000).Select(_ => string.Join(' ', random.GetItems(words, random.Next(9))));
+
+        var parsed = texts.Select(DeployedCommit.Parse).OfType<DeployedCommit>().ToList();
+
+        Assert.NotEmpty(parsed);
+        Assert.All(parsed, commit => Assert.Matches("^[0-9a-f]{40}$", commit.Id));
+        Assert.Contains(parsed, commit => commit.WentBackFrom is not null);
+        Assert.All(parsed, commit => Assert.Matches("^[0-9a-f]{40}$", commit.Newest.Id));
+        Assert.All(parsed, commit => Assert.Equal(commit, DeployedCommit.Parse($"{commit}")));
+    }
+
+    [Fact]
+    public void Workflow_WithoutTheDeployedCommit_IsTrustedOnlyInAShallowCloneAfterACleanDeploymentOfMain()
+    {
+        var ofMain = new DeployedCommit(new DatedCommit(new('a', 40), 0));
+        Clone("--depth", "1");
+
+        Assert.True(IsTrusted(ofMain, Theirs));
+        Assert.False(IsTrusted(ofMain, Ours));
+        Assert.False(IsTrusted(ofMain with { Base = new('b', 40) }, Theirs));
+        Assert.False(IsTrusted(ofMain with { EditedIn = "elsewhere" }, Theirs));
+
+        static bool IsTrusted(DeployedCommit commit, string root) =>
+            Gap.Between(commit, root, isMainsWorkflow: true, Advice.Deploy) is null;
+    }
+
+    [Fact]
+    public void Desk_ThatHasNotFetchedANewerCommit_IsToldThatItIsOlder() =>
+        Assert.Contains("is older than", WhyUnknown(new(new DatedCommit(new('a', 40), long.MaxValue)), Ours), StringComparison.Ordinal);
+
+    private static string? WhyUnknown(DeployedCommit deployed, string root) =>
+        Gap.Between(deployed, root, isMainsWorkflow: false, Advice.Deploy)?.Why;
+
+    private static void Run(string folder, params string[] arguments) => Assert.Equal(0, Git.Run(folder, arguments));
+
+    private static void Commit(string folder, string subject) => Run(
+        folder, "-c", "user.name=Test", "-c", "user.email=test@example.com",
+        "commit", "--quiet", "--no-gpg-sign", "--allow-empty", "--message", subject);
+
+    private DeployedCommit Deploy() => DeployedCommit.Parse($"{DeployedCommit.Of(Ours, AtADesk)}")!;
+
+    private void Clone(params string[] options) =>
+        Run(_folder.Path, ["clone", "--quiet", "--no-local", .. options, "ours", "theirs"]);
+}

@@ -1,0 +1,151 @@
+using System.Net;
+using Amazon.Runtime;
+using Quorum.Clients.Aws;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Pipeline;
+using Quorum.Roll;
+using Quorum.Rollout;
+using Quorum.Settings;
+using Quorum.Tests.Cluster;
+using Quorum.Tests.Reports;
+using Quorum.Verification;
+
+namespace Quorum.Tests.Running;
+
+public sealed class LostConnectionTests
+{
+    private const string NoCredentials =
+        "AWS was not called: there are no AWS credentials: none in the environment, in a profile, by web identity or of an instance.";
+
+    private static readonly QuorumSettings Local = TaskDefinitionTests.Settings(CloudKind.Local) with { Profile = "local" };
+
+    public static TheoryData<Exception> Gone =>
+        [
+            new HttpRequestException("Connection refused (127.0.0.1:4599)"),
+            new TransientPortException("ec2:DescribeInstances: Connection refused"),
+            new AmazonClientException("no route"),
+            new AmazonServiceException("try later") { StatusCode = HttpStatusCode.ServiceUnavailable },
+        new AmazonServiceException("Rate exceeded") { StatusCode = HttpStatusCode.BadRequest, ErrorCode = "ThrottlingException" }];
+
+    [Theory]
+    [MemberData(nameof(Gone))]
+    public void NobodyAnswers_OnTheEmbeddedAws_NamesItsLogAndTheCommandThatGoesOn(Exception error)
+    {
+        var told = Assert.IsType<StageException>(LostConnection.Explain(error, Local));
+        Assert.Equal($"The connection was lost: {error.Message}", told.Message);
+        Assert.Contains(".nuke/temp/local/local/log.txt", told.WayOut);
+        Assert.StartsWith(StageException.SameCommand, told.WayOut, StringComparison.Ordinal);
+        Assert.Same(error, told.InnerException);
+    }
+
+    [Fact]
+    public void NobodyAnswers_OnAnAccount_NamesNetworkAndCredentials()
+    {
+        var told = Assert.IsType<StageException>(
+            LostConnection.Explain(
+                new TransientPortException("ecs:ListTasks: no answer in time"),
+                Local with { Cloud = CloudKind.Aws, Profile = "prod" }));
+        Assert.Contains("credentials", told.WayOut);
+        Assert.DoesNotContain("embedded", told.WayOut);
+    }
+
+    public static TheoryData<Exception> No =>
+        [
+            new RefusedPortException("ssm:PutParameter: AccessDeniedException: no"),
+            new AmazonServiceException("no") { StatusCode = HttpStatusCode.Forbidden },
+        ];
+
+    [Theory]
+    [MemberData(nameof(No))]
+    public void Refused_SaysWhereToSeeWhichRight(Exception error)
+    {
+        var told = Assert.IsType<StageException>(LostConnection.Explain(error, Local));
+        Assert.Contains("AWS refused a call", told.Message);
+        Assert.Contains("./build.sh Verify", told.WayOut);
+    }
+
+    [Fact]
+    public void WrongPassword_NamesTheCommandThatMakesNewOnes()
+    {
+        var error = new ElasticsearchException(
+            "GET /", new Uri("https://es-a1:9200"), HttpStatusCode.Unauthorized, "security_exception", "unable to authenticate user");
+        var told = Assert.IsType<StageException>(LostConnection.Explain(error, Local));
+        Assert.StartsWith("./build.sh RotateSecrets", told.WayOut, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("Failed to resolve AWS credentials. The credential providers used …", null, NoCredentials)]
+    [InlineData("Unable to get IAM security credentials from EC2 Instance Metadata Service.", null, NoCredentials)]
+    [InlineData(
+        "SSO Token has expired and can not be refreshed", null,
+        "AWS was not called: there are no AWS credentials that can be used. The AWS SDK says: SSO Token has expired and can not be "
+            + "refreshed.")]
+    [InlineData("The security token included in the request is expired", "ExpiredTokenException", "The AWS credentials have expired.")]
+    public async Task Credentials_MissingOrExpired_AreNotBlamedOnTheNetwork(string message, string? code, string expected)
+    {
+        Exception cause = code is null
+            ? new NoCredentialsException(new AmazonClientException(message))
+            : new AmazonServiceException(message) { ErrorCode = code };
+        var error = await Assert.ThrowsAsync<StageException>(
+            () => AwsFailures.Explain("Not read", "ssm:GetParameter", () => AwsFailures.Classify<int>("ssm", () => throw cause, default)));
+
+        var told = Assert.IsType<StageException>(LostConnection.Explain(error, Local with { Cloud = CloudKind.Aws }));
+
+        Assert.Equal(expected, told.Message);
+        Assert.StartsWith("log in", told.WayOut, StringComparison.Ordinal);
+        Assert.Contains("aws configure export-credentials", told.WayOut, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("a call", true, "run the job again")]
+    [InlineData("a call", false, "log in")]
+    [InlineData("a roll", true, "run the job again")]
+    [InlineData("a roll", false, "log in")]
+    [InlineData("the check of the account", true, "run the job again")]
+    [InlineData("none for a call", true, "let the job assume its role")]
+    [InlineData("none for the check of the account", true, "let the job assume its role")]
+    [InlineData("none for the check of the account", false, "log in")]
+    public void Credentials_ThatEndOrAreMissing_GetAdviceThatFitsWhereTheBuildRuns(string where, bool isJob, string advice)
+    {
+        const string expired = "ExpiredTokenException: The security token included in the request is expired";
+        var none = new NoCredentialsException(new AmazonClientException("Failed to resolve AWS credentials."));
+        var halt = HaltReason.Refused($"ecs: {expired}");
+        Exception error = where switch
+        {
+            "a call" => new AmazonServiceException("expired") { ErrorCode = "ExpiredToken" },
+            "a roll" => new RollEndedException(
+                new("halted", halt.Text, halt.WayOut, "", default, 0, [], [], [], [], [], [], SampleReport.Of().Roll!)),
+            "the check of the account" => FailedCheck(expired),
+            "none for a call" => none,
+            _ => FailedCheck(none.Message),
+        };
+        Invocation.Current = new("prod", ["Deploy"], []) { Variable = _ => isJob ? "true" : null };
+
+        var told = Assert.IsType<StageException>(LostConnection.Explain(error, Local with { Cloud = CloudKind.Aws }));
+
+        Assert.StartsWith(advice, told.WayOut, StringComparison.Ordinal);
+        Assert.Equal(!isJob, told.WayOut.Contains("aws sso login", StringComparison.Ordinal));
+        if (error is StageException) Assert.Equal(error.Message, told.Message);
+
+        static StageException FailedCheck(string why) => Assert.Throws<StageException>(() => Preflight.Require(
+            new() { AccountId = "123456789012", Caller = new Quorum.Smoke.Failed(why) },
+            Preflight.BeforeTheFirstChange, [], new Progress<StageProgress>()));
+    }
+
+    [Fact]
+    public void AnythingElse_StaysAsItIs()
+    {
+        var defect = new InvalidOperationException("a defect");
+        Assert.Same(defect, LostConnection.Explain(defect, Local));
+        var known = new StageException("known", "a way");
+        Assert.Same(known, LostConnection.Explain(known, Local));
+    }
+
+    [Fact]
+    public void Rights_AreOnlyAdvisedWhenTheServiceSaidNo()
+    {
+        Assert.Contains("ssm:GetParameter", AwsFailures.WayOut(new RefusedPortException("AccessDeniedException"), "ssm:GetParameter"));
+        Assert.DoesNotContain("ssm:GetParameter", AwsFailures.WayOut(new TransientPortException("Connection refused"), "ssm:GetParameter"));
+    }
+}

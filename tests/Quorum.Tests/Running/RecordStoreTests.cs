@@ -1,0 +1,52 @@
+using System.Text.Json.Nodes;
+using Amazon.SimpleSystemsManagement;
+using Quorum.Clients.Changes;
+using Quorum.Foundation;
+using Quorum.Rollout;
+using Quorum.Running;
+using Quorum.Running.Unfinished;
+using Quorum.Snapshots.Repair;
+using Quorum.Snapshots.Restore;
+using Quorum.Stack;
+using Quorum.Tests.Clients.Access;
+
+namespace Quorum.Tests.Running;
+
+/// <summary>All records follow one rule for size, damage and a newer release's fields.</summary>
+public sealed class RecordStoreTests
+{
+    private static readonly Dictionary<string, (string Text, Func<string, bool> IsRead)> Records = new()
+    {
+        [RecordName.Stack] = (
+            """{"home":{"stack":"prod","backend":""},"runs":[]}""",
+            text => RecordStore.Parse<StackRecord>(text, JsonFormats.Strict) is not null),
+        [RecordName.Mend] = (
+            $"{new MendRecord("uuid", [new("books", "first", [0])])}", text => MendRecord.Parse(text, "uuid").Open.Any()),
+        [RecordName.Restore] = ("""{"Request":"uuid","Snapshot":"first","Indices":[]}""", text => RestoreRecord.Parse(text) is not null),
+        [RecordName.UnderWay] = (WorkText.Write([]), text => WorkText.Read(text) is not null),
+    };
+
+    public static TheoryData<string> Names => [.. Records.Keys];
+
+    [Theory]
+    [MemberData(nameof(Names))]
+    public void Record_OfANewerReleaseOrCutOff_IsReadOrCountsAsAbsent(string name)
+    {
+        var (text, isRead) = Records[name];
+        var newer = JsonNode.Parse(text)!;
+        (newer as JsonObject)?.Add("later", new JsonArray(1));
+
+        Assert.True(isRead(newer.ToJsonString()));
+        Assert.All(Enumerable.Range(0, text.Length), length => Assert.False(isRead(text[..length])));
+    }
+
+    [Fact]
+    public async Task Record_OfMoreBytesThanAParameterHolds_IsRefusedUnsent()
+    {
+        var store = new RecordStore(Scripted.Client<IAmazonSimpleSystemsManagement>(_ => throw new InvalidOperationException()), "/q");
+
+        var refusal = await Assert.ThrowsAsync<RefusedPortException>(() => store.WriteAsync(RecordName.Curl, new('é', 2049), default));
+
+        Assert.Equal("/q/roll/curl would take 4098 bytes, and a parameter holds 4096", refusal.Message);
+    }
+}

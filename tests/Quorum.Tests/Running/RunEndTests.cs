@@ -1,0 +1,47 @@
+using Quorum.Foundation;
+
+namespace Quorum.Tests.Running;
+
+public sealed class RunEndTests
+{
+    private const string Noon = "2027-01-31T12:00:00Z", Evening = "2027-01-31T18:00:00+00:00", NoonInSeconds = "1801396800";
+
+    [Theory]
+    [InlineData(NoonInSeconds, null, "the job ends at 12:00")]
+    [InlineData(Noon, Evening, "the job ends at 12:00")]
+    [InlineData(Evening, Noon, "the credentials end at 12:00")]
+    [InlineData(null, Noon, "the credentials end at 12:00")]
+    [InlineData(Noon, "soon", "the job ends at 12:00")]
+    public void End_OfAJobWithASession_IsTheEarlierOne(string? job, string? credentials, string said)
+    {
+        var end = Read(job, credentials)!;
+
+        Assert.Contains(said, end.Stop("it is late").Message);
+        Assert.Equal(new DateTimeOffset(2027, 1, 31, 11, 55, 0, TimeSpan.Zero), end.StopsAt);
+    }
+
+    [Theory]
+    [InlineData(null, true)]
+    [InlineData("token", false)]
+    public void Expiry_OfCredentialsThatTheRunDoesNotUse_IsNoEnd(string? token, bool usesAws) =>
+        Assert.Null(Read(job: null, Noon, token, usesAws));
+
+    [Theory]
+    [InlineData("soon")]
+    [InlineData("12:00")]
+    [InlineData("-1")]
+    [InlineData("99999999999999999999")]
+    public void JobsEnd_ThatIsNoTime_IsRefused(string job) =>
+        Assert.Contains(RunEnd.JobVariable, Assert.Throws<StageException>(() => Read(job, credentials: null)).Message);
+
+    private static RunEnd? Read(string? job, string? credentials, string? token = "token", bool usesAws = true)
+    {
+        var variables = new Dictionary<string, string?>
+        {
+            [RunEnd.JobVariable] = job,
+            [RunEnd.CredentialsVariable] = credentials,
+            ["AWS_SESSION_TOKEN"] = token,
+        };
+        return RunEnd.Read(variables.GetValueOrDefault, usesAws);
+    }
+}

@@ -1,0 +1,50 @@
+using Amazon.EC2;
+using Amazon.EC2.Model;
+using Quorum.Foundation;
+using Quorum.Stack.Graph;
+using Quorum.Tests.Clients.Access;
+
+namespace Quorum.Tests.Stack;
+
+public sealed class AddressQuotaTests
+{
+    private readonly List<StageProgress> _told = [];
+
+    [Theory]
+    [InlineData(1, 3, null)]
+    [InlineData(2, 3, null)]
+    [InlineData(3, 3, "add natGateways=one")]
+    [InlineData(5, 3, "ask AWS for more")]
+    [InlineData(5, 1, "ask AWS for more")]
+    [InlineData(9, 0, null)]
+    public async Task Require_BesideOtherAddresses_RefusesWhatTheQuotaHasNoRoomFor(int used, int needed, string? wayOut)
+    {
+        var failure = await Record.ExceptionAsync(() => RequireAsync(needed, request => request is DescribeAddressesRequest
+            ? new DescribeAddressesResponse
+            {
+                Addresses =
+                [
+                    .. Enumerable.Repeat(new Address { PublicIpv4Pool = "amazon" }, used),
+                    new() { PublicIpv4Pool = "ipv4pool-ec2-1" }, new() { PublicIpv4Pool = "amazon", ServiceManaged = ServiceManaged.Alb },
+                ],
+            }
+            : new DescribeAccountAttributesResponse
+            {
+                AccountAttributes = [new() { AttributeName = "vpc-max-elastic-ips", AttributeValues = [new() { AttributeValue = "5" }] }],
+            }));
+
+        if (wayOut is null) Assert.Null(failure);
+        else Assert.Matches($"(?s)^{wayOut}.*--desired-value {used + needed}$", Assert.IsType<StageException>(failure).WayOut);
+    }
+
+    [Fact]
+    public async Task Require_WithoutTheRightToLook_GoesOnAndSaysSo()
+    {
+        await RequireAsync(3, _ => throw new AmazonEC2Exception("not authorized") { StatusCode = System.Net.HttpStatusCode.Forbidden });
+        Assert.Equal("not checked", Assert.Single(_told).State);
+    }
+
+    private Task RequireAsync(int needed, Func<object, object> account) =>
+        new AddressQuota(Scripted.Client<IAmazonEC2>(account), "eu-central-1")
+            .RequireAsync(needed, new SynchronousProgress<StageProgress>(_told.Add), default);
+}

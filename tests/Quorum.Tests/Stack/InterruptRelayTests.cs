@@ -1,0 +1,50 @@
+using System.Diagnostics;
+using Quorum.Stack.Engines;
+
+namespace Quorum.Tests.Stack;
+
+public sealed class InterruptRelayTests
+{
+    [Theory]
+    [InlineData(false, 130)]
+    [InlineData(true, 0)]
+    public async Task Interrupt_OneOfTwoChildren_ReachesItUnlessTheGroupWasSignalled(bool signalled, int exitCode)
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows() || await InterruptAsync("$$") == 0, "The children of this run ignore SIGINT.");
+        var name = $"{Guid.NewGuid()}";
+        using var relay = new InterruptRelay();
+        using var other = await WaitingAsync($"{name}-other");
+        using var child = await WaitingAsync(name);
+        // The relay's share of a signal to the group. The child is left out, so that any interrupt it gets is the relay's.
+        if (signalled) await InterruptAsync($"{relay.ShellId}");
+
+        await relay.InterruptAsync($" {name} ");
+
+        Assert.Equal((exitCode, 0), (await EndAsync(child), await EndAsync(other)));
+    }
+
+    private static async Task<Process> WaitingAsync(string name)
+    {
+        var process = Process.Start(new ProcessStartInfo("sh", ["-c", "echo ready; read -r line; exit 0", name])
+        {
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+        })!;
+        await process.StandardOutput.ReadLineAsync();
+        return process;
+    }
+
+    private static async Task<int> EndAsync(Process process)
+    {
+        process.StandardInput.Close();
+        await process.WaitForExitAsync();
+        return process.ExitCode;
+    }
+
+    private static async Task<int> InterruptAsync(string pid)
+    {
+        using var kill = Process.Start("sh", ["-c", $"kill -s INT {pid}"]);
+        await kill.WaitForExitAsync();
+        return kill.ExitCode;
+    }
+}

@@ -1,0 +1,110 @@
+using Quorum.Clients.Logs;
+using Quorum.Rollout;
+using Quorum.Secrets;
+using Quorum.Status;
+
+namespace Quorum.Tests.Status;
+
+public sealed class DiagnosisTests
+{
+    private const string Refused = "1 of 4 nodes failed: security_exception: no role";
+
+    private static readonly SlotSymptoms Starting = new("", SlotState.Starting), Member = new("", SlotState.In);
+    private static readonly SlotSymptoms Empty = Starting with { IsEmpty = true }, Stranger = Starting with { DataOf = "theirs" };
+    private static readonly SlotSymptoms Stopped = new("", SlotState.Stopped), Full = Member with { IsFull = true };
+    private static readonly UnassignedShards Lost = new("books", ["books[0]", "books[2]"], IsLost: true, "no copy");
+    private static readonly UnassignedShards Security = new(".security-7", [".security-7[0]"], IsLost: true, "no copy");
+
+    /// <summary>What was read, and a pattern of "name | what: why | next".</summary>
+    private static readonly Dictionary<string, (Symptoms Seen, string Told)> Table = new()
+    {
+        ["healthy"] = (With(), "^$"),
+        ["locked"] = (With(Stopped) with { IsBeingChanged = true }, "^being-changed .*Status$"),
+        ["stopped"] = (With(Stopped), @"^stopped \| a stopped: .*StartSlots"),
+        ["never started"] = (With(Stopped with { LacksService = true }), @"^no-service \| no ECS service for a: .*Deploy"),
+        ["voters down"] = (Away(Stopped, Stopped, Empty), @"^stopped \| a, b stopped, and there is no master"),
+        ["two masters empty"] = (Away(Empty, Empty, Starting), @"^quorum-lost! .*2 of 3 .*\(a, b\).*ClusterName to q-2.*--restore-from q$"),
+        ["one empty, one foreign"] = (Away(Empty, Stranger, Starting), "^quorum-lost!"),
+        ["one master empty"] = (Away(Empty, Starting, Starting, Empty), "^starting "),
+        ["empty while a master leads"] = (With(Empty, Empty), "^starting "),
+        ["first deployment"] = (Away(Empty, Empty, Empty) with { FormedAs = null }, "^starting "),
+        ["masters deleted"] = (With(Member, Member, Member, Stranger) with { FormedAs = null }, "^earlier-cluster! . d-data .*theirs"),
+        ["foreign volume"] = (With(Stranger), "^other-cluster! .*a-data .*theirs.*WipeSlot --slot-to-wipe a "),
+        ["foreign volume, no master"] = (Away(Stranger, Starting, Starting), "^starting "),
+        ["own volume"] = (With(Starting with { DataOf = "ours" }), @"^starting \| a still starting.*Status$"),
+        ["no instance"] = (With(new SlotSymptoms("", SlotState.WithoutInstance), Starting), @"^no-instance \| no instance for a:"),
+        ["crash"] = (With(Starting, new("", SlotState.Failing) { Cause = "bad" }), @"^not-starting \| b does not start: bad .*Deploy$"),
+        ["outside"] = (With(new SlotSymptoms("", SlotState.Outside) { Cause = "TLS" }), "^not-joined .*: TLS .*--logs-of a$"),
+        ["unreachable"] = (Away(new SlotSymptoms("", SlotState.Outside)), "^no-master .*: nobody answers .*Logs"),
+        ["lost"] = (
+            Red(With(Member, Member with { IsYoungest = true }), Lost, Lost with { Index = "notes" }, new("x", [], false, "")),
+            @"^shards-lost! \| books\[0\], books\[2\].*b started last.*RestoreData --restore-indices books\+notes$"),
+        ["outdated copy"] = (
+            Red(With(), Lost with { Outdated = ["b has an outdated one of books[0]"] }),
+            @"none has a current copy \(b has an outdated one.*only detached.*--restore-indices books$"),
+        ["half mended"] = (With() with { Mending = ["books"] }, "^restore-unfinished .*--restore-indices books$"),
+        ["security lost"] = (Red(With(), Lost, Security), "^security-lost! .*RestoreData --restore-features security$"),
+        ["security lost, seen without the rescue login"] = (Partly(Refused, members: 4), "^security-lost! "),
+        ["security away with a slot"] = (Partly(Refused, members: 3), "^login-refused .*security_exception.*rescue login.*Status$"),
+        ["a node does not answer"] = (Away(Empty, Empty) with { Partial = "1 of 4 nodes failed" }, "^partial-answer .*1 of 4.*Status$"),
+        ["feature lost"] = (Red(With(), Lost with { Feature = "kibana" }), "^shards-lost! .*RestoreData --restore-features kibana$"),
+        ["feature and index lost"] = (Red(With(), Security with { Index = ".k", Feature = "kibana" }, Lost), "--restore-indices books$"),
+        ["rotation waits"] = (With() with { Rotation = RotationStep.Trust }, "^rotating .*restart the applications.*--clients-restarted$"),
+        ["rotation's end"] = (With() with { Rotation = RotationStep.Distrust, WithFormerCa = ["a"] }, "^rotating .*RotateSecrets finishes"),
+        ["former CA"] = (With() with { WithFormerCa = ["a", "b"] }, @"^former-ca \| a, b still trust.*Deploy"),
+        ["not lost while a slot starts"] = (Red(With(Starting), Lost), "^starting "),
+        ["refused copy"] = (Red(With(), Lost with { IsLost = false, Why = "a filter" }), "^unassigned .*: a filter "),
+        ["recovering"] = (Red(With()), "^recovering "),
+        ["flood"] = (With(Full) with { ReadOnly = ["books"] }, "^disk-full! . read-only.*books.*VolumeSize to 40 in f, .*ProvisionInfra$"),
+        ["full group"] = (With(Full with { SizedBy = "hot" }, Full with { IsGrowing = true }), "^disk-full! .*nearly.*the group hot to 40"),
+        ["full laptop"] = (With(Full with { IsOnAFolder = true, IsGrowing = true }), "^disk-full! .*free some space on this machine"),
+        ["growing"] = (With(Full with { IsGrowing = true }), "^disk-growing .*Status$"),
+        ["interrupted"] = (Red(With()) with { Unfinished = ["x", "y"] }, "^unfinished .*: x; y .*Deploy"),
+        ["certificate"] = (With() with { Expiring = "soon" }, "^certificate .*soon.*Deploy$"),
+        ["expired by its date"] =
+            (Away() with { Expired = ("it expired on 2027-12-01", "renew it") }, "^certificate-expired! .*12-01.*renew it$"),
+        ["expired, says the bastion"] =
+            (Away() with { WhyAway = "certificate has expired" }, "^certificate-expired! .*RenewCertificates$"),
+    };
+
+    public static TheoryData<string> Situations => [.. Table.Keys];
+
+    [Theory]
+    [MemberData(nameof(Situations))]
+    public void Diagnosis_OfASituation_NamesTheProblemAndTheNextCommand(string situation)
+    {
+        var (seen, told) = Table[situation];
+
+        var problem = Diagnosis.Of(seen);
+
+        Assert.Matches(told, problem is null ? "" : $"{problem.Name}{(problem.IsLasting ? "!" : "")} | {problem} | {problem.Next}");
+    }
+
+    [Fact]
+    public void JoinTrouble_BeforeTheNodeJoined_IsOver()
+    {
+        const string empty = "master not discovered yet, this node has not previously joined a bootstrapped cluster";
+
+        Assert.True(JoinTrouble.Read([empty]).IsEmpty);
+        Assert.Equal(new(false, null, false, null), JoinTrouble.Read([empty, "master node changed {previous [], current [{es-b1}]}"]));
+        var refused = JoinTrouble.Read(["This node previously joined a cluster with UUID [a-B_1] and is"]);
+        Assert.Equal((true, "a-B_1"), (refused.FindsNoMaster, refused.DataOf));
+    }
+
+    /// <summary>Slots a to d, of which the first three are masters. Those that are not given are members.</summary>
+    private static Symptoms With(params SlotSymptoms[] slots) => new("q", "f",
+    [
+        .. "abcd".Select((name, place) =>
+            (slots.ElementAtOrDefault(place) ?? Member) with { Name = $"{name}", IsMasterEligible = place < 3, VolumeSize = 20 }),
+    ])
+    { FormedAs = "ours", Uuid = "ours", Health = HealthStatus.Green };
+
+    private static Symptoms Away(params SlotSymptoms[] slots) =>
+        With(slots) with { Uuid = null, WhyAway = "nobody answers", Health = HealthStatus.Unavailable };
+
+    private static Symptoms Partly(string lacks, int members) =>
+        Red(Away(Starting, Starting, Starting, Starting), Security) with { Partial = lacks, Members = members };
+
+    private static Symptoms Red(Symptoms seen, params UnassignedShards[] shards) =>
+        seen with { Health = HealthStatus.Red, Unassigned = shards };
+}

@@ -1,0 +1,95 @@
+using System.IO.Compression;
+using System.Text.RegularExpressions;
+using Quorum.Aws;
+using Quorum.Clients.Access;
+using Quorum.Foundation;
+using Quorum.Pipeline;
+using Quorum.Restore;
+using Quorum.Snapshots;
+using Quorum.Stories.Restore;
+
+namespace Quorum.Stories.Clients;
+
+/// <summary>Six slots without a tunnel: how many commands it takes, and what Systems Manager keeps of them.</summary>
+[NeedsProcess("the bastion's shell", Tier.Scheduled)]
+public sealed partial class RunCommandTests : Story
+{
+    private const string Content = "a customer wrote this";
+
+    [Fact]
+    [FromNothing(slotsPerZone: 2)]
+    public async Task DeployRollDrillAndRestore_ByRunCommand_TakeFewCommandsAndShowNoDocument()
+    {
+        await Lab.DeployAsync();
+        var ssm = Lab.Settings with { Access = "ssm" };
+        using var aws = new AwsClients(ssm);
+        var seen = new HashSet<string>();
+
+        await CommandCalls.DeployAsync(ssm, new PatientClock(), _ => { }, Lab.Quiet);
+        var unchanged = await NewCommandsAsync("unchanged");
+        Assert.True(unchanged.Count is > 0 and <= 20, string.Join('\n', unchanged.Select(command => command.Split('{')[0])));
+
+        Lab.ConfigureRecovery("60mb");
+        var (outcomes, rolled) = await Lab.DeployAsync(ssm with { WriteProbe = false, WriteProof = true });
+        Assert.True(rolled.Proof is { Proved: true, Reads: > 0, Views: > 0, MostZonesDown: <= 1, Health: [_, ..] }, $"{rolled.Proof}");
+        // How often a roll looks depends on the machine's speed. Its writes must cost no commands.
+        Assert.DoesNotContain(await NewCommandsAsync(outcomes["RollService"].Summary), command => command.Contains("/_create/w"));
+
+        await Lab.CreateIndexAsync("books", shards: 2);
+        var documents = Enumerable.Range(1, 5000).Select(n => KeyValuePair.Create($"{n}", $$"""{"text":"{{Content}} {{n}}"}"""));
+        await (await Lab.ClientAsync()).BulkCreateAsync("books", documents, default);
+        await Lab.OnClusterAsync(
+            (context, cluster) => new SnapshotCommand(SnapshotChecksums: true).RunOnAsync(context, cluster));
+        using (var context = new StageContext(ssm, new PatientClock()))
+        {
+            var drill = await new RestoreDrillCommand(null).RunOnAsync(context, await context.ReadClusterAsync(default));
+            Assert.Contains("5000 documents, the same checksum", drill.Summary);
+        }
+        var kept = await NewCommandsAsync("drill");
+        // Only the first look at the restored shards does not depend on speed.
+        Assert.InRange(kept.Count(command => !command.Contains("GET /_cat/")), 1, 17);
+
+        var restored = await Lab.RestoreAsync(["--restore-indices", "books", "--restore-prefix", "x-"], ssm);
+        Assert.EndsWith("5000 documents; 1 index with the original's checksum", restored.Summary);
+        kept.AddRange(await NewCommandsAsync("restore"));
+        Assert.Contains(kept, command => command.Contains("\"count\":5000,\"sha256\""));
+        Assert.DoesNotContain(kept, command => command.Contains(Content) || command.Contains("\"_source\""));
+
+        // The comment, the unpacked requests and the unpacked output of each.
+        async Task<List<string>> NewCommandsAsync(string what)
+        {
+            var all = new List<string>();
+            var outputs = await aws.Ssm.Paginators.ListCommandInvocations(new()).CommandInvocations.ToListAsync();
+            await foreach (var command in aws.Ssm.Paginators.ListCommands(new()).Commands)
+            {
+                if (!seen.Add(command.CommandId)) continue;
+                var instance = outputs.Single(each => each.CommandId == command.CommandId).InstanceId;
+                var output = await aws.Ssm.GetCommandInvocationAsync(new() { CommandId = command.CommandId, InstanceId = instance });
+                string[] texts = [.. command.Parameters.Values.SelectMany(values => values), output.StandardOutputContent];
+                all.Add($"{command.Comment} {Unpacked(string.Join('\n', texts))} {output.StandardErrorContent}");
+            }
+            TestContext.Current.TestOutputHelper!.WriteLine($"{all.Count} commands: {what}");
+            return all;
+        }
+    }
+
+    private static string Unpacked(string text) => string.Concat(Packed().Matches(text).Select(packed =>
+    {
+        var bytes = Convert.FromBase64String(packed.Value[..(packed.Length / 4 * 4)]);
+        using var reader = new StreamReader(new GZipStream(new MemoryStream(bytes), CompressionMode.Decompress));
+        var inner = reader.ReadToEnd();
+        return inner + Unpacked(inner.Replace(@"\u002B", "+"));
+    }));
+
+    [GeneratedRegex("H4sI[A-Za-z0-9+/=]{20,}")]
+    private static partial Regex Packed();
+
+    /// <summary>On a busy machine, requests that start together arrive further apart than a real run waits for.</summary>
+    private sealed class PatientClock : IClock
+    {
+        public DateTimeOffset Now => DateTimeOffset.UtcNow;
+
+        public Task Delay(TimeSpan time, CancellationToken cancellation) =>
+            Task.Delay(time == RequestQueue.Quiet ? time * 30 : time, cancellation);
+    }
+}

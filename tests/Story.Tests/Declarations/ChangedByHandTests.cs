@@ -1,0 +1,111 @@
+using System.Text.Json.Nodes;
+using Quorum.Foundation;
+using Quorum.Hosting;
+using Quorum.Smoke;
+
+namespace Quorum.Stories.Declarations;
+
+/// <summary>What somebody changes in the cluster is named by Plan and by the smoke test.</summary>
+[Trait(Tier.Name, Tier.Ci)]
+public sealed class ChangedByHandTests : Story
+{
+    private const string Till = "/_security/user/till-a";
+
+    private DeclaredCluster Cluster => field ??= new(Lab);
+
+    [Theory]
+    [InlineData(Till + "/_password", """{"password":"by hand"}""", "the password of till-a is not the one in SSM")]
+    [InlineData(Till, """{"roles":["superuser"]}""", "till-a was replaced by hand")]
+    [InlineData(Till, """{"roles":["quorum_application_till"],"password":"chosen by hand"}""", "till-a was replaced")]
+    [InlineData(Till, null, "it was deleted by hand")]
+    public async Task User_ChangedByHand_IsNamedAndMended(string path, string? body, string why)
+    {
+        await DeployAsync("user-by-hand");
+        var before = await Cluster.GetAsync(Till);
+        await Cluster.SendAsync(path, body);
+
+        Assert.StartsWith(body is null ? "create user till" : $"update user till: {why}", await Cluster.PlanAsync());
+        Assert.StartsWith($"user till: {why}", (await Cluster.DriftAsync()).ForTheIssue);
+        await Cluster.RequireAsync();
+        await Cluster.ApplyAsync();
+
+        Assert.True(await Cluster.CanLogInAsync("till"));
+        Assert.Equal(before, await Cluster.GetAsync(Till));
+        await AssertNoDriftAsync();
+    }
+
+    [Fact]
+    public async Task User_DisabledByHand_IsNamedAndStaysSoUntilItIsEnabled()
+    {
+        await DeployAsync("user-by-hand");
+        var user = JsonNode.Parse((await Cluster.GetAsync(Till))!)!["till-a"]!;
+        await Cluster.SendAsync(Till,
+            $$"""{"roles":{{user["roles"]}},"metadata":{{user["metadata"]}},"enabled":false}""");
+
+        Assert.Matches(
+            $"leave user till: till-a was disabled by hand.* Curl {Till}/_enable", await Cluster.PlanAsync());
+        Assert.StartsWith("user till: till-a was disabled by hand", (await Cluster.DriftAsync()).ForTheIssue);
+        Assert.Contains((await Cluster.ApplyAsync()).Facts, IsWarningOf("till-a was disabled"));
+        Assert.False(await Cluster.CanLogInAsync("till"));
+
+        await Cluster.SendAsync($"{Till}/_enable", "");
+        await AssertNoDriftAsync();
+    }
+
+    [Fact]
+    public async Task User_MadeByHandUnderTheSecondName_IsNotTakenOver()
+    {
+        await DeployAsync("user-by-hand");
+        await Cluster.SendAsync("/_security/user/till-b", """{"password":"made by hand","roles":[]}""");
+
+        var refused = await Assert.ThrowsAsync<StageException>(Cluster.RequireAsync);
+
+        await Cluster.SendAsync("/_security/user/till-b", null);
+        Assert.Contains("till-b, which somebody made by hand", refused.Message);
+    }
+
+    [Fact]
+    public async Task Setting_HiddenByATransientOne_IsNamedByPlanDeployAndSmoke()
+    {
+        const string hidden = "the transient value 5 was set by hand, and is in force instead";
+        await DeployAsync("transient-hides");
+        await Cluster.SendAsync("/_cluster/settings", """{"transient":{"search.max_buckets":5}}""");
+
+        Assert.Contains($"leave setting search.max_buckets: {hidden}", await Cluster.PlanAsync());
+        Assert.Contains((await Cluster.ApplyAsync()).Facts, IsWarningOf(hidden));
+        var smoke = await Lab.OnClusterAsync((context, _) =>
+            new SingleRun(context).RunAsync(new SmokeCommand(context.Settings.Root, null, WriteProbe: false), default));
+        Assert.Contains(smoke.Facts, IsWarningOf(hidden));
+
+        await Cluster.SendAsync("/_cluster/settings", """{"transient":{"search.max_buckets":null}}""");
+        await AssertNoDriftAsync();
+    }
+
+    [Fact]
+    public async Task Drift_OfACheckoutThatIsAhead_IsOnlyWhatWasChangedInTheCluster()
+    {
+        Cluster.Put(("roles/one.yml", "cluster: [monitor]"), ("roles/two.yml", "cluster: [monitor]"));
+        await Cluster.ApplyAsync();
+        Cluster.Add("roles/one.yml", "cluster: [manage]");
+        Cluster.Add("roles/three.yml", "cluster: [manage]");
+        await Cluster.SendAsync("/_security/role/two", """{"cluster":["all"]}""");
+
+        Assert.StartsWith("role two: it was changed by hand", Assert.Single((await Cluster.DriftAsync()).Changes));
+    }
+
+    private static Predicate<KeyValuePair<string, string>> IsWarningOf(string words) =>
+        fact => fact.Key == StageOutcome.Warning && fact.Value.Contains(words, StringComparison.Ordinal);
+
+    private async Task DeployAsync(string name)
+    {
+        Cluster.PutCase(name);
+        await Cluster.ApplyAsync();
+        await AssertNoDriftAsync();
+    }
+
+    private async Task AssertNoDriftAsync()
+    {
+        Assert.Equal("nothing to change\n", await Cluster.PlanAsync());
+        Assert.Equal("none", (await Cluster.DriftAsync()).ForTheIssue);
+    }
+}

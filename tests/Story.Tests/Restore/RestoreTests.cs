@@ -1,0 +1,249 @@
+using Quorum.Applications;
+using Quorum.Aws;
+using Quorum.Foundation;
+using Quorum.Logins;
+using Quorum.Rollout;
+using Quorum.Secrets;
+using Quorum.Snapshots;
+using Quorum.Stories.Real;
+using Quorum.Stories.Roll;
+
+namespace Quorum.Stories.Restore;
+
+public sealed class RestoreTests : Story
+{
+    private const string Allocation = "cluster.routing.allocation.enable", Buckets = "search.max_buckets";
+    private const int ManyDocuments = 1200;
+
+    internal static readonly RealTrial[] Trials =
+    [
+        RealTrial.Of<RestoreTests>("restore", "renamed, after a failure, resumed, and whole from a read-only repository: the same checksum",
+            story => story.Index_RefusedThenInterruptedThenFromAnotherRepository_ComesBackAsItWas()),
+        RealTrial.Of<RestoreTests>("wipe-slot", "after a halted upgrade the slot joins as a new node: green, no document lost",
+            story => story.WipeAfterAHaltedUpgradeAsync()),
+    ];
+
+    /// <summary>It is short enough for every commit, and leaves the cluster as the next trial needs it.</summary>
+    internal static readonly RealTrial Short = RealTrial.Of<RestoreTests>(
+        "restore-short", "a deleted index comes back with its checksum, and without a filter that no node matches",
+        story => story.Index_WhoseFilterMatchesNoNode_ComesBackWithoutIt());
+
+    private readonly Page _page = new("docs/restore.md");
+
+    [Fact]
+    [NeedsProcess("the bastion's shell")]
+    public async Task Index_ThatExists_IsNotOverwrittenAndComesBackBesideItOrOnceDeleted()
+    {
+        var (books, client) = (await Lab.FillAsync("books"), await Lab.ClientAsync());
+        await SnapshotAsync();
+        var command = _page.Take("./build.sh RestoreData --profile prod --restore-indices books");
+
+        var advice = (await RefusedAsync("these exist: books", Lab.RestoreAsync(command))).Commands(command)[0];
+        Assert.Equal(_page.Take("./build.sh RestoreData --profile prod --restore-indices books --restore-prefix restored-"), advice);
+        var throughSsm = await Lab.RestoreAsync(advice, Lab.By(["--cluster-access", "ssm"]));
+        Assert.EndsWith("12 documents; 1 index with the original's checksum", throughSsm.Summary);
+
+        await client.DeleteDocumentAsync("books", "1", default);
+        Assert.EndsWith("1 index unlike the original", (await Lab.RestoreAsync([.. command, "--restore-prefix", "old-"])).Summary);
+
+        // The newest snapshot lacks it.
+        await client.DeleteIndexAsync("books", default);
+        await SnapshotAsync();
+        await InterruptedAsync(command, "proof");
+        Assert.EndsWith("1 index not compared, because the original is not here", (await Lab.RestoreAsync(command)).Summary);
+        Assert.Equal((books, 4), (await Lab.DigestAsync("books"), await Lab.StartedCopiesAsync("books")));
+    }
+
+    [Fact]
+    public async Task Proof_SnapshotWithAChangedWord_Fails()
+    {
+        await Lab.FillAsync("films");
+        await SnapshotAsync(checksums: true);
+        foreach (var file in Directory.GetFiles(Lab.Settings.LocalSnapshotFolder, "snap-*.json"))
+            File.WriteAllText(file, File.ReadAllText(file).Replace("films volume 12", "films volume 21"));
+
+        await RefusedAsync("differ from the checksums", Lab.RestoreAsync(["--restore-indices", "films", "--restore-prefix", "x-"]));
+    }
+
+    [Fact]
+    public async Task Index_RefusedThenInterruptedThenFromAnotherRepository_ComesBackAsItWas()
+    {
+        var maps = await Lab.FillAsync("maps", ManyDocuments);
+        await SnapshotAsync(checksums: true);
+        string[] command = ["--restore-indices", "maps", "--restore-prefix", "x-"];
+        await Lab.UntilAsync(status => status.Health == HealthStatus.Green);
+        await SetAsync(Allocation, "none");
+
+        var refused = await RefusedAsync("x-maps[0] starts on no node", Lab.RestoreAsync(command));
+
+        Assert.Contains(Lab.IsReal ? Allocation : "routing.allocation.enable", refused.Message);
+        Assert.Equal(HealthStatus.Green, (await Lab.StatusAsync()).Health);
+        await SetAsync(Allocation, null);
+        var failing = new SynchronousProgress<StageProgress>(_ => throw new TimeoutException("interrupted"));
+        var interrupted = await Assert.ThrowsAnyAsync<Exception>(() => Lab.RestoreAsync(command, progress: failing));
+        Assert.Contains("interrupted", interrupted.Message);
+        await Lab.RestoreAsync(command);
+        await RefusedAsync("overwrites nothing", Lab.RestoreAsync(arguments: []));
+        await Lab.MustAsync("RestoreDrill --drill-index maps");
+
+        var client = await Lab.ClientAsync();
+        var indices = (await client.IndexSettingsAsync(default)).Select(index => index.Name);
+        foreach (var index in indices.Where(RestoreSelection.IsUserData)) await client.DeleteIndexAsync(index, default);
+        Lab.CopySnapshots("moved");
+        await Lab.RestoreAsync(["--restore-from", "moved/"]);
+        await RequireGreenWithAsync("maps", maps);
+        Assert.Single(await client.RepositoriesAsync(default));
+    }
+
+    [Fact]
+    public async Task Index_WhoseFilterMatchesNoNode_ComesBackWithoutIt()
+    {
+        const string box = "index.routing.allocation.require.box";
+        var (songs, client) = (await Lab.FillAsync("songs"), await Lab.ClientAsync());
+        await client.DefineAsync("/songs/_settings", new() { [box] = "gone" }, default);
+        await SnapshotAsync();
+        await client.DeleteIndexAsync("songs", default);
+
+        var restored = await Lab.RestoreAsync(["--restore-indices", "songs"]);
+
+        Assert.Contains(restored.Facts, fact => fact.Value == $"songs came back without {box}, which no node matches");
+        Assert.Equal(songs, await Lab.DigestAsync("songs"));
+    }
+
+    [Fact]
+    public async Task GlobalState_FromTheMiddleOfARollAndInterrupted_ComesBackWithoutItsAllocationSettings()
+    {
+        await SetAsync(Buckets, "7");
+        await SetAsync(Allocation, "primaries");
+        await SnapshotAsync();
+        await SetAsync(Buckets, "8");
+        await SetAsync(Allocation, null);
+        var command = _page.Take("./build.sh RestoreData --profile prod --restore-features global-state");
+
+        await InterruptedAsync(command, "global-state");
+        Assert.Equal(("7", "primaries"), await SettingsAsync());
+        await Lab.RestoreAsync(command);
+        Assert.Equal(("7", null), await SettingsAsync());
+
+        await Lab.RestoreAsync([.. command, "--restore-snapshot", "quorum-before-restore"]);
+        Assert.Equal(("8", null), await SettingsAsync());
+
+        async Task<(string?, string?)> SettingsAsync()
+        {
+            var settings = await (await Lab.ClientAsync()).SettingsAsync(default);
+            return (settings.Given(Buckets), settings.Given(Allocation));
+        }
+    }
+
+    [Fact]
+    public async Task Security_OlderThanThePasswords_LeavesTodaysLoginsWorkingAndNoRetiredOne()
+    {
+        using var aws = new AwsClients(Lab.Settings);
+        var store = new SecretStore(aws.Ssm, new Redaction());
+        var names = new SecretNames(Lab.Settings.ParameterPath, Lab.Settings.ClusterName);
+        var command = _page.Take("./build.sh RestoreData --profile prod --restore-features security");
+        await RotateAsync();
+        await (await Lab.ClientAsync()).PutUserAsync(new("ann", ["viewer"], []), new("unused", "a-long-password"), default);
+        await SnapshotAsync();
+        await (await Lab.ClientAsync()).DeleteUserAsync("ann", default);
+        var shop = AccountRequest.Read(AccountKind.Application, "shop", null, null);
+        await Lab.OnClusterAsync((context, cluster) => LoginCommand.For(shop).RunOnAsync(context, cluster));
+
+        await Lab.RestoreAsync(command);
+        Assert.Superset(new HashSet<string> { "ann", "shop-a" }, await UsersAsync());
+
+        var former = (await Lab.LoginAsync(ClusterUse.Admin))!;
+        await RotateAsync();
+        var users = await UsersAsync();
+        // As on a cluster that an earlier release deployed.
+        var (parameter, rescue) = (names.UserPassword("elastic-of-snapshot"), names.UserPassword("quorum-rescue-1"));
+        var password = (await store.ReadAsync(rescue, default))!;
+        await store.WriteSecretAsync(rescue, "unknown-to-the-nodes", overwrite: true, default);
+        Assert.Contains(parameter, (await RefusedAsync("lock everybody out", Lab.RestoreAsync(command))).WayOut);
+        await store.WriteSecretAsync(rescue, password, overwrite: true, default);
+        await InterruptedAsync(command, "features");
+        var resumed = await Lab.RestoreAsync(command);
+
+        Assert.Contains("shop-a", Assert.Single(resumed.Facts, fact => fact.Key == StageOutcome.Warning).Value);
+        Assert.Equal(users.Except(["shop-a"]).Order(), (await UsersAsync()).Order());
+        await Assert.ThrowsAsync<Elasticsearch.ElasticsearchException>(() => Lab.OnClusterAsync(async (_, cluster) =>
+            await cluster.Connect(former, await cluster.NodesAsync(default)).AuthenticateAsync(default)));
+        await Lab.SmokeAsync();
+
+        async Task<HashSet<string>> UsersAsync() =>
+            [.. (await (await Lab.ClientAsync()).UsersAsync([], default)).Select(user => user.Username)];
+
+        Task RotateAsync() => Lab.OnClusterAsync(async (_, cluster) =>
+        {
+            var nodes = await cluster.NodesAsync(default);
+            var ours = new ClusterUsers(store, names, new(store, names), login => cluster.Connect(login, nodes));
+            await ours.RotateAsync(default);
+            await ours.RetireAsync(default);
+            return ours;
+        });
+    }
+
+    [Fact]
+    public async Task WipeSlot_MemberOrWithAnOnlyCopy_IsRefusedAndTheDocumentSurvives()
+    {
+        var client = await Lab.ClientAsync();
+        await client.CreateIndexAsync("single", shards: 1, replicas: 0, default);
+        await client.CreateDocumentAsync("single", "1", "{}", default);
+        await SetAsync("cluster.routing.rebalance.enable", "none");
+        await client.WaitAsync("wait_for_no_relocating_shards=true", TimeSpan.FromMinutes(2), default);
+        var slot = (await client.ShardsAsync(default)).Single(copy => copy.Index == "single").NodeName!;
+        await Assert.ThrowsAsync<InputException>(() => Lab.WipeAsync("es-z9"));
+        await RefusedAsync("working member", Lab.WipeAsync(slot));
+        await RunAsync(tasks: 0, HealthStatus.Red);
+
+        await RefusedAsync("only copy of [single][0]", Lab.WipeAsync(slot));
+
+        await RunAsync(tasks: 1, HealthStatus.Green);
+        Assert.Equal(1, (await Lab.DigestAsync("single")).Count);
+        await client.DeleteIndexAsync("single", default);
+        await SetAsync("cluster.routing.rebalance.enable", null);
+
+        async Task RunAsync(int tasks, HealthStatus until)
+        {
+            using var aws = new AwsClients(Lab.Settings);
+            await aws.Ecs.UpdateServiceAsync(new() { Cluster = Lab.Settings.EcsClusterName, Service = slot, DesiredCount = tasks });
+            await Lab.UntilAsync(status => status.Health == until);
+        }
+    }
+
+    private async Task WipeAfterAHaltedUpgradeAsync()
+    {
+        var poems = await Lab.FillAsync("poems", ManyDocuments);
+        var before = await RollTests.NodeIdsAsync(Lab);
+        var halted = await FailureTests.HaltAtABrokenVersionAsync(Lab);
+        var slot = halted.Report.Touched[0];
+
+        await Lab.WipeAsync(slot);
+
+        var after = await RollTests.NodeIdsAsync(Lab);
+        Assert.StartsWith($"{slot} ", Assert.Single(after.Except(before)));
+        await RequireGreenWithAsync("poems", poems);
+    }
+
+    private async Task RequireGreenWithAsync(string index, IndexDigest original)
+    {
+        Assert.Equal(original, await Lab.DigestAsync(index));
+        Assert.Equal(HealthStatus.Green, (await Lab.StatusAsync()).Health);
+    }
+
+    private Task<StageOutcome> SnapshotAsync(bool checksums = false) =>
+        Lab.OnClusterAsync((context, cluster) => new SnapshotCommand(SnapshotChecksums: checksums).RunOnAsync(context, cluster));
+
+    private async Task SetAsync(string name, string? value) =>
+        await (await Lab.ClientAsync()).PutSettingsAsync(new Dictionary<string, string?> { [name] = value }, default);
+
+    private Task<OperationCanceledException> InterruptedAsync(string[] command, string at) =>
+        Assert.ThrowsAnyAsync<OperationCanceledException>(() => Lab.RestoreAsync(command, progress: Recovery.EndsAt(at)));
+
+    private static async Task<StageException> RefusedAsync(string words, Task run)
+    {
+        var refused = await Assert.ThrowsAsync<StageException>(() => run);
+        Assert.Contains(words, refused.Message);
+        return refused;
+    }
+}

@@ -1,0 +1,261 @@
+using System.Text.Json.Nodes;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Stories.Real;
+
+namespace Quorum.Stories.Roll;
+
+/// <summary>Commands on a cluster that never rests: copies move, and snapshots take long.</summary>
+public sealed class BusyClusterTests : Story
+{
+    internal static readonly RealTrial Trial = RealTrial.Of<BusyClusterTests>(
+        "busy-roll",
+        "a roll and a Rollback end while a copy moves and a snapshot runs: never red, nothing lost, and a whole snapshot is left",
+        story => story.RollAndRollback_WhileACopyMovesAndASnapshotRuns_EndAndLeaveAWholeSnapshot());
+
+    private const string Moved = "moved", Saved = "saved", NextVersion = "8.19.26";
+    private const string RecoveryRate = "indices.recovery.max_bytes_per_sec";
+    private const int Documents = 20;
+
+    /// <summary>It is switched off, so that the story's own moves are the only ones at its low rate.</summary>
+    private const string Rebalancing = "cluster.routing.rebalance.enable";
+
+    /// <summary>A real node shares its limit among all recoveries, so a lower one would hold up the roll's own.</summary>
+    private int DocumentBytes => Lab.IsReal ? 500_000 : 50_000;
+
+    private int MoveSeconds => Lab.IsReal ? 60 : 3600;
+
+    /// <summary>The roll waits for its snapshot. The rollback's must still run when the node of its shard stops.</summary>
+    private (int Roll, int Rollback) SnapshotSeconds => Lab.IsReal ? (90, 900) : (20, 20);
+
+    [Fact]
+    public async Task RollAndRollback_WhileACopyMovesAndASnapshotRuns_EndAndLeaveAWholeSnapshot()
+    {
+        var (before, good) = (await Lab.TasksAsync(), await File.ReadAllTextAsync(Lab.ConfigPath));
+        await SetAsync(Rebalancing, "none");
+        await SetAsync(RecoveryRate, $"{await FillAsync(Moved) / MoveSeconds}b");
+        await RequireThatACancelEndsOnlyTheMoveAsync();
+
+        Lab.ConfigureRecovery("62mb");
+        var (rolled, first) = await WhileBusyAsync(
+            "first", SnapshotSeconds.Roll, async () => RollTests.Proved(await Lab.MustDeployAsync()));
+        var (rollback, second) = await WhileBusyAsync("second", SnapshotSeconds.Rollback, () => Lab.MustAsync("Rollback"));
+
+        Assert.True(rolled.Acknowledged > 0);
+        Assert.Equal("SUCCESS", first);
+        Assert.Equal(Lab.Revisions(before), Lab.Revisions(await Lab.TasksAsync()));
+        Assert.Equal(Documents, (int)(await Lab.GetAsync($"/{Moved}/_count"))["count"]!);
+
+        // The rollback does not wait. It says so, and no command takes the snapshot that it has cut for a whole one.
+        var said = rollback.Output.ReplaceLineEndings(" ");
+        Assert.Equal("PARTIAL", second);
+        Assert.Contains("although a running snapshot will then lack shards", said);
+        Assert.Contains("snapshot second lacks shards, so the whole snapshot quorum-after-roll-", said);
+        Assert.Matches("snapshot-age.*quorum-after-roll-", said);
+
+        await File.WriteAllTextAsync(Lab.ConfigPath, good);
+        await Lab.SendAsync("DELETE", $"/{Moved}");
+        await SetAsync(RecoveryRate, null);
+        await SetAsync(Rebalancing, null);
+        await LimitSnapshotsAsync(null);
+    }
+
+    [Fact]
+    public async Task Upgrade_WhoseSnapshotTakesHoursAndIsInterrupted_ShowsItsBytesAndTakesItOnce()
+    {
+        Lab.Begin(TimeSpan.FromHours(4));
+        await LimitSnapshotsAsync($"{await FillAsync(Saved) / (3 * 3600)}b");
+        Lab.Set("ElasticsearchVersion", NextVersion);
+
+        var interrupted = await Lab.RunAsync("Deploy", interruptAt: "in_progress");
+        var finished = await Lab.MustAsync("Deploy");
+
+        Assert.False(interrupted.Succeeded);
+        Assert.Matches(@"in_progress.* KiB of .*iB", finished.Output);
+        Assert.Single(await UpgradeSnapshotsAsync());
+    }
+
+    [Fact]
+    public async Task Upgrade_ResumedDaysAfterItsFirstRestart_KeepsItsFirstSnapshot()
+    {
+        Lab.Set("ElasticsearchVersion", NextVersion);
+        await Lab.RunAsync("Deploy", interruptAt: "back, recovered");
+        var first = Assert.Single(await UpgradeSnapshotsAsync());
+        await Lab.PassAsync(TimeSpan.FromDays(2));
+
+        await Lab.MustAsync("Deploy");
+
+        Assert.Equal([first], await UpgradeSnapshotsAsync());
+    }
+
+    /// <summary>A workflow that went on without progress would start itself for ever.</summary>
+    [Fact]
+    public async Task Deploy_WhoseJobEnds_AsksForAnotherRunOnlyAfterARestart()
+    {
+        // A run keeps five minutes back, and needs eight to begin a restart.
+        var tooShort = TimeSpan.FromMinutes(13);
+        Lab.ConfigureRecovery("62mb");
+        HashSet<bool> seen = [];
+        for (var spare = 0; seen.Count < 2; spare += 2)
+        {
+            var before = await Lab.TasksAsync();
+            var (end, canGoOn) = (Lab.Clock.Now + tooShort + TimeSpan.FromSeconds(spare), default(bool?));
+            var job = new RunWatch { Variables = { [RunEnd.JobVariable] = $"{end:O}" }, Ended = results => canGoOn = results.CanGoOn };
+
+            var run = await Lab.RunAsync(["Deploy"], job);
+
+            var hasRestarted = before.Except(await Lab.TasksAsync()).Any();
+            Assert.Contains("Stopped, because the job ends", run.Output);
+            Assert.Equal(hasRestarted, canGoOn);
+            seen.Add(hasRestarted);
+        }
+    }
+
+    [Fact]
+    public async Task Deploy_IndexWithoutAReplica_IsRefusedBeforeAnyStopAndPassesWithConsent()
+    {
+        await (await Lab.ClientAsync()).CreateIndexAsync("scratch", shards: 1, replicas: 0, Lab.Cancellation);
+        var before = await Lab.TasksAsync();
+        Lab.ConfigureRecovery("62mb");
+
+        var refused = await Assert.ThrowsAnyAsync<StageException>(() => Lab.DeployAsync());
+        Assert.Contains("indices without replicas: scratch", refused.Message);
+        Assert.Equal(before, await Lab.TasksAsync());
+
+        await Lab.MustAsync("Deploy --skip-rules zero-replicas");
+        Assert.Empty(before.Intersect(await Lab.TasksAsync()));
+        Assert.False((await Lab.RunAsync("Smoke")).Succeeded);
+        await Lab.MustAsync("Smoke --skip-rules zero-replicas");
+    }
+
+    /// <summary>A roll cancels long moves by their target. That must cost no copy, and must never reach a primary.</summary>
+    private async Task RequireThatACancelEndsOnlyTheMoveAsync()
+    {
+        var client = await Lab.ClientAsync();
+        var before = await CopiesAsync();
+        var nodes = await client.NodesAsync(Lab.Cancellation);
+        var target = nodes.Single(node => before.TrueForAll(copy => copy.NodeName != node.Name));
+        var source = nodes.Single(node => before.Exists(copy => copy.Primary && copy.NodeName == node.Name));
+        Assert.True(await MoveAsync(client));
+
+        await client.CancelArrivalAsync(Moved, 0, target.Id, Lab.Cancellation);
+        var refusal = await Assert.ThrowsAnyAsync<ElasticsearchException>(
+            () => client.CancelArrivalAsync(Moved, 0, source.Id, Lab.Cancellation));
+
+        Assert.Contains("shard is primary", refusal.Message);
+        Assert.Equal(before, await CopiesAsync());
+
+        async Task<List<(string? NodeName, bool Primary, ShardState State)>> CopiesAsync() =>
+        [
+            .. (await client.ShardsAsync(Lab.Cancellation)).Where(copy => copy.Index == Moved)
+                .Select(copy => (copy.NodeName, copy.Primary, copy.State)).Order(),
+        ];
+    }
+
+    /// <summary>Begins a snapshot, and keeps a primary moving until the work is done.</summary>
+    /// <returns>Also the state in which the snapshot has ended.</returns>
+    private async Task<(T Result, string State)> WhileBusyAsync<T>(string snapshot, int seconds, Func<Task<T>> work)
+    {
+        await LimitSnapshotsAsync($"{await FillAsync(Saved) / seconds}b");
+        await Lab.SendAsync("PUT", $"/_snapshot/quorum/{snapshot}", $$"""{"indices":"{{Saved}}","include_global_state":false}""");
+        var client = await Lab.ClientAsync();
+        await MoveAsync(client);
+
+        var working = work();
+        var (moves, isLimited) = (0, true);
+        while (!working.IsCompleted)
+        {
+            if (await MoveAsync(client)) moves++;
+            if (isLimited) isLimited = !await LiftLimitAfterAsync(snapshot, client);
+            await Lab.PauseAsync();
+        }
+
+        var result = await working;
+        Assert.True(moves > 0, "no move began while the slots restarted");
+        var state = (await client.SnapshotsAsync("quorum", snapshot, Lab.Cancellation)).Single().State;
+        await Lab.SendAsync("DELETE", $"/_snapshot/quorum/{snapshot}");
+        await Lab.SendAsync("DELETE", $"/{Saved}");
+        return (result, state);
+    }
+
+    /// <summary>The whole snapshot that follows a cut one would take half an hour at that rate.</summary>
+    /// <returns>False while the snapshot runs.</returns>
+    private async Task<bool> LiftLimitAfterAsync(string snapshot, ElasticsearchClient client)
+    {
+        try
+        {
+            if (await client.SnapshotsAsync("quorum", snapshot, Lab.Cancellation) is not [{ State: not "IN_PROGRESS" }]) return false;
+
+            await LimitSnapshotsAsync(null);
+            return true;
+        }
+        catch (ElasticsearchException)
+        {
+            // The node that was asked has just stopped.
+            return false;
+        }
+    }
+
+    /// <returns>True when it has begun a move of the primary to the slot without a copy.</returns>
+    private async Task<bool> MoveAsync(ElasticsearchClient client)
+    {
+        try
+        {
+            var copies = (await client.ShardsAsync(Lab.Cancellation)).Where(copy => copy.Index == Moved).ToList();
+            var free = (await client.NodesAsync(Lab.Cancellation)).FirstOrDefault(node => copies.All(copy => copy.NodeName != node.Name));
+            if (free is null || copies.Any(copy => copy.State != ShardState.Started)) return false;
+
+            var move = new JsonObject
+            {
+                ["index"] = Moved,
+                ["shard"] = 0,
+                ["from_node"] = copies.Single(copy => copy.Primary).NodeName,
+                ["to_node"] = free.Name,
+            };
+            await Lab.SendAsync("POST", "/_cluster/reroute?metric=none", $$"""{"commands":[{"move":{{move.ToJsonString()}}}]}""");
+            return true;
+        }
+        catch (ElasticsearchException)
+        {
+            // The node that was asked, or one of the move, has just stopped.
+            return false;
+        }
+    }
+
+    /// <returns>The bytes of its one shard, which do not compress.</returns>
+    private async Task<long> FillAsync(string index)
+    {
+        const string shape = """{"settings":{"number_of_shards":1,"number_of_replicas":1},"mappings":{"dynamic":false}}""";
+        await Lab.SendAsync("PUT", $"/{index}", shape);
+        await Lab.SendAsync("GET", $"/_cluster/health/{index}?wait_for_status=green");
+        var client = await Lab.ClientAsync();
+        var (random, noise) = (new Random(1), new byte[DocumentBytes]);
+        for (var number = 0; number < Documents; number++)
+        {
+            random.NextBytes(noise);
+            await client.CreateDocumentAsync(index, $"{number}", $$"""{"noise":"{{Convert.ToBase64String(noise)}}"}""", Lab.Cancellation);
+        }
+
+        await client.RefreshAsync(index, Lab.Cancellation);
+        await Lab.SendAsync("POST", $"/{index}/_flush");
+        return (long)Documents * DocumentBytes * 4 / 3;
+    }
+
+    private Task<string> SetAsync(string setting, string? value) =>
+        Lab.SendAsync("PUT", "/_cluster/settings", new JsonObject { ["persistent"] = new JsonObject { [setting] = value } }.ToJsonString());
+
+    private async Task LimitSnapshotsAsync(string? rate)
+    {
+        var repository = (await Lab.GetAsync("/_snapshot/quorum"))["quorum"]!;
+        var settings = new JsonObject { ["location"] = $"{repository["settings"]!["location"]}" };
+        if (rate is not null) settings["max_snapshot_bytes_per_sec"] = rate;
+
+        await Lab.SendAsync("PUT", "/_snapshot/quorum", new JsonObject { ["type"] = "fs", ["settings"] = settings }.ToJsonString());
+    }
+
+    private async Task<List<string>> UpgradeSnapshotsAsync()
+    {
+        var all = await (await Lab.ClientAsync()).SnapshotsAsync("quorum", Lab.Cancellation);
+        return [.. all.Select(each => each.Snapshot).Where(name => name.StartsWith("quorum-before-", StringComparison.Ordinal))];
+    }
+}

@@ -1,0 +1,26 @@
+namespace Quorum.Stories.Roll;
+
+/// <summary>A record in SSM stays within its parameter, however much a command has to do.</summary>
+public sealed class RecordSizeTests : Story
+{
+    /// <summary>The names of these snapshots are together as long as those of some 90 snapshots that a policy takes.</summary>
+    [Fact]
+    [Trait(Tier.Name, Tier.Ci)]
+    public async Task Restore_FromManySnapshots_BringsEveryIndexBack()
+    {
+        var indices = Enumerable.Range(10, 20).Select(day => $"logs-{day}").ToList();
+        foreach (var index in indices)
+        {
+            await Lab.SendAsync("PUT", $"/{index}/_doc/1?refresh=true", "{}");
+            await Lab.SendAsync(
+                "PUT",
+                $"/_snapshot/quorum/{index.PadRight(220, 'x')}?wait_for_completion=true",
+                $$"""{"indices":"{{index}}","include_global_state":false}""");
+            await Lab.SendAsync("DELETE", $"/{index}");
+        }
+
+        await Lab.MustAsync($"RestoreData --restore-indices {string.Join('+', indices)}");
+
+        Assert.Equal(indices.Count, await (await Lab.ClientAsync()).CountAsync("logs-*", Lab.Cancellation));
+    }
+}

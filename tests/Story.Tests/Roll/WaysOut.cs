@@ -1,0 +1,34 @@
+using System.Text.RegularExpressions;
+using Quorum.Foundation;
+using Quorum.Reporting;
+
+namespace Quorum.Stories.Roll;
+
+/// <summary>Does what a way out says, as a person who copies it from the terminal.</summary>
+internal static partial class WaysOut
+{
+    /// <param name="typed">The arguments of the run that failed.</param>
+    /// <returns>The arguments of each printed command that does more than show a page.</returns>
+    public static IReadOnlyList<string[]> Commands(this StageException failed, params string[] typed) =>
+        PrintedAdvice.AllCommands(NextCommand.For(failed.WayOut, Lab.DefaultProfile, typed));
+
+    /// <summary>Runs the first printed command. It must succeed.</summary>
+    public static Task<LabRun> FollowAsync(this Lab lab, StageException failed, params string[] typed) =>
+        lab.MustAsync(failed.Commands(typed)[0]);
+
+    public static Task<LabRun> FollowAsync(this Lab lab, LabRun failed) =>
+        lab.MustAsync(PrintedAdvice.First(failed.Output)!.Commands[0]);
+
+    /// <summary>Sends the printed request to Elasticsearch.</summary>
+    public static async Task SendAsync(this Lab lab, StageException failed)
+    {
+        var request = Assert.Single(Request().Matches(failed.WayOut));
+        using var http = await lab.HttpAsync();
+        using var answer = await http.PutAsync(
+            request.Groups["path"].Value, new StringContent(request.Groups["body"].Value, null, "application/json"));
+        Assert.True(answer.IsSuccessStatusCode, await answer.Content.ReadAsStringAsync());
+    }
+
+    [GeneratedRegex(@"PUT (?<path>/\S+) (?<body>\{.*\})")]
+    private static partial Regex Request();
+}

@@ -1,0 +1,86 @@
+using Quorum.Foundation;
+using Quorum.Infra.Rights;
+using Quorum.LocalCloud.Elasticsearch;
+using Quorum.LocalCloud.Iam;
+using Quorum.Settings;
+using Quorum.Snapshots;
+using static Quorum.Stories.Snapshots.BackedUp;
+
+namespace Quorum.Stories.Snapshots;
+
+/// <summary>
+/// The repository that Quorum registers on AWS, the applied roles and the printed policies, against the model of a bucket in another
+/// region and account. S3 itself does not run.
+/// </summary>
+public sealed class OtherAccountTests : Story
+{
+    private const string Key = "arn:aws:kms:eu-west-3:222222222222:key/backups";
+    private const string AllOfS3 = """{"Statement":{"Effect":"Allow","Action":"s3:*","Resource":"*"}}""";
+
+    internal override Shape Shape =>
+        Shape.Deployed.With(("InfraOptions", $"{Options};backupKey={Key};gitHubRepository=octo-org@1234/search@9012"))
+            .With(("ElasticsearchVersion", "8.19.26"));
+
+    private BackupRights Rights => BackupRights.Of(Lab.Settings.Infra)!;
+
+    private OtherBucket AsPrinted => new(Bucket, "eu-west-3", "222222222222", Rights.BucketPolicy) { Key = (Key, Rights.KeyPolicy!) };
+
+    [Theory]
+    [InlineData("nothing")]
+    [InlineData("the bucket's policy")]
+    [InlineData("the key's policy")]
+    [InlineData("region")]
+    [InlineData("canned_acl")]
+    public async Task Backup_ThatLacks_IsRefusedUnlessItLacksNothing(string lacking)
+    {
+        var bucket = lacking switch
+        {
+            "the bucket's policy" => AsPrinted with { Policy = "" },
+            "the key's policy" => AsPrinted with { Key = (Key, "") },
+            _ => AsPrinted,
+        };
+        Lab.World.Get<SimulatedNodes>().OtherBuckets.Add(bucket);
+        var goal = await GoalAsync();
+        var snapshots = new ClusterSnapshots(
+            await Lab.ClientAsync(), goal with { Settings = goal.Settings.Where(each => each.Key != lacking).ToDictionary() }, Lab.Clock);
+
+        var failure = await Record.ExceptionAsync(() => snapshots.EnsureAsync(Lab.Quiet, default));
+
+        if (lacking == "nothing") Assert.True((await snapshots.TakeAsync("manual", null, Lab.Quiet, default)).Complete);
+        else Assert.Contains("Verify writes the policies", Assert.IsType<StageException>(failure).WayOut, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Roles_OfTheCluster_WriteOnlyItsOwnFolderAndDestroyNothing()
+    {
+        var own = (await GoalAsync()).Settings["base_path"]!;
+        var (predecessor, stranger) = ($"{Lab.ClusterName}/111111111111-eu-west-1-x", own.Replace(Lab.ClusterName, "quorum-test-2"));
+        string[] final = ["DeleteObjectVersion", "DeleteBucket", "PutBucketVersioning", "PutLifecycleConfiguration", "PutBucketPolicy"];
+        string[] roles = ["task", "instance", "execution", "bastion", "deploy", "nightly"];
+
+        var allowed =
+            from role in roles
+            from action in final.Concat(["GetObject", "PutObject", "DeleteObject"])
+            from folder in action.Contains("Object", StringComparison.Ordinal) ? [own, predecessor, stranger] : (string[])[""]
+            where AsPrinted.Allows(RoleOf(role), $"s3:{action}", ArnOf(folder))
+            select (role, action, folder);
+
+        Assert.Equal(
+            [("task", "GetObject", own), ("task", "GetObject", predecessor), ("task", "PutObject", own), ("task", "DeleteObject", own)],
+            allowed);
+        Assert.True(AsPrinted.Allows(RoleOf("deploy"), "s3:GetBucketVersioning", ArnOf("")));
+
+        // In the same account a role's own policy would be enough, so only the bucket's deny holds a role that was given too much.
+        var tooMuch = RoleOf("deploy") with { Policies = [AllOfS3], Boundary = null };
+        var sameAccount = AsPrinted with { Account = Lab.Settings.AccountId };
+        Assert.All(final, action => Assert.False(sameAccount.Allows(tooMuch, $"s3:{action}", ArnOf(""))));
+        Assert.True((sameAccount with { Policy = "" }).Allows(tooMuch, "s3:DeleteBucket", ArnOf("")));
+    }
+
+    private static string ArnOf(string folder) => folder == "" ? $"arn:aws:s3:::{Bucket}" : $"arn:aws:s3:::{Bucket}/{folder}/index-0";
+
+    private Role RoleOf(string name) => Lab.World.Get<RoleStore>().Find(Lab.Settings.Infra.RoleName(name))!;
+
+    private Task<RepositoryGoal> GoalAsync() => Lab.OnClusterAsync(cluster =>
+        Task.FromResult(RepositoryGoal.ForBackup(Lab.Settings with { Cloud = CloudKind.Aws }, cluster.Infra, "a-uuid")!));
+}

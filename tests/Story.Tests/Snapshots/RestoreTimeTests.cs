@@ -1,0 +1,75 @@
+using Quorum.Foundation;
+using Quorum.Models.Kernel;
+using Quorum.Snapshots;
+using static Quorum.Stories.Snapshots.BackedUp;
+
+namespace Quorum.Stories.Snapshots;
+
+/// <summary>A restore as of a time never has a write from after that time, and no later snapshot could have done as well.</summary>
+public sealed class RestoreTimeTests : Story
+{
+    internal override Shape Shape => BackedUp.Shape;
+
+    [Fact]
+    public async Task Restore_BeforeAnyTime_TakesTheLastSnapshotThatHadEnded()
+    {
+        var counts = new Dictionary<string, long>();
+        for (var round = 1; round <= 4; round++)
+        {
+            await Lab.SendAsync("PUT", $"/books/_doc/later-{round}", "{}");
+            await Lab.PassAsync(Interval);
+            foreach (var name in await Lab.SnapshotNamesAsync(Own)) counts.TryAdd(name, Lab.BookCount + round);
+        }
+
+        var chance = new SeededRandom(SampleSeed.Value);
+        var frequent = (await Lab.SnapshotsAsync(Own)).FindAll(snapshot => $"{snapshot["metadata"]?["policy"]}" == "quorum-frequent");
+        foreach (var (place, snapshot) in frequent.Index().Skip(1))
+        {
+            // The mistake comes in the second in which a snapshot begins, or at any time before the next one.
+            var began = DateTimeOffset.FromUnixTimeSeconds((long)snapshot["start_time_in_millis"]! / 1000);
+            var isLast = place == frequent.Count - 1;
+            var (time, meant) = place == 1 || isLast ? (began, frequent[place - 1]) : (began.AddSeconds(2 + chance.Next(1700)), snapshot);
+            var typed = $"{time.ToOffset(TimeSpan.FromHours(chance.Next(24) - 11)):yyyy-MM-ddTHH:mm:sszzz}";
+
+            var run = await Lab.MustAsync($"RestoreData --restore-indices books --restore-prefix at{place}- --restore-before {typed}");
+
+            Assert.Contains($"from {meant["snapshot"]}", run.Output, StringComparison.Ordinal);
+            Assert.Equal(counts[$"{meant["snapshot"]}"], await Lab.CountAsync($"at{place}-books"));
+        }
+
+        Assert.Equal(4, frequent.Count);
+    }
+
+    [Fact]
+    public async Task Restore_BeforeTheFirstSnapshotOrInTheFuture_IsRefused()
+    {
+        const string command = "./build.sh RestoreData --profile prod --restore-indices books --restore-prefix before- "
+            + "--restore-before 2027-01-31T14:05Z";
+        var words = new Page("docs/restore.md#Restore as of a time").Take(command);
+
+        Assert.Contains("lies in the future", (await Lab.RunAsync(words)).Output, StringComparison.Ordinal);
+        var early = await Lab.RunAsync([.. words[..^1], "2020-01-31T14:05Z"]);
+        Assert.Contains("no snapshot in quorum ended before 2020-01-31 14:05:00 UTC. The oldest ended at", early.Output);
+
+        await Lab.PassAsync(TimeSpan.FromDays(70));
+        await Lab.MustAsync(words);
+        Assert.Equal(Lab.BookCount, await Lab.CountAsync("before-books"));
+    }
+
+    [Theory]
+    [InlineData("2027-01-31T14:05Z", true)]
+    [InlineData("2027-01-31T15:05:00+01:00", true)]
+    [InlineData("2027-01-31T14:05:00.000Z", true)]
+    [InlineData("2027-01-31 14:05:00 UTC", true)]
+    [InlineData("2027-01-31T14:05", false)]
+    [InlineData("14:05Z", false)]
+    [InlineData("2027-02-31T14:05Z", false)]
+    [FromNothing]
+    public void Time_AsPeopleTypeIt_NeedsItsZone(string typed, bool isRead)
+    {
+        RestoreRequest Read() => RestoreRequest.Read(null, "books", null, null, null, typed, replaces: false);
+
+        if (isRead) Assert.Equal("2027-01-31T14:05:00Z", Read().BeforeText);
+        else Assert.Contains("with its zone", Assert.Throws<InputException>(Read).Message, StringComparison.Ordinal);
+    }
+}

@@ -1,0 +1,85 @@
+using Quorum.Infra.Config;
+using Quorum.Snapshots;
+using static Quorum.Stories.Snapshots.BackedUp;
+
+namespace Quorum.Stories.Snapshots;
+
+/// <summary>A cluster that begins with the nightly snapshot of the former releases, and follows the pages.</summary>
+public sealed class SnapshotSettingsTests : Story
+{
+    internal override Shape Shape => Shape.Settled;
+
+    [Fact]
+    public async Task Interval_OfThePage_HoldsAtOnceAndItsSnapshotsExpireAfterTheWayBack()
+    {
+        var page = new Page("docs/snapshots.md");
+        Assert.Equal(RepositoryGoal.Nightly, Assert.Single(await (await Lab.ClientAsync()).SlmPoliciesAsync(default)));
+        await Lab.PassAsync(TimeSpan.FromHours(10));
+
+        Lab.EditAsShownOn(page);
+        foreach (var command in page.Commands) await Lab.MustAsync(page.Take(command));
+        await Lab.PassAsync(Interval);
+
+        Assert.Contains("snapshots: a restore from quorum would lose the last ", Lab.Printed, StringComparison.Ordinal);
+        Assert.Equal(["quorum-frequent", "quorum-monthly", "quorum-nightly"], await Lab.PoliciesAsync());
+
+        // A command at a desk follows what is deployed, whatever that checkout says.
+        Lab.Set("InfraOptions", "");
+        await Lab.MustAsync("Snapshot");
+        Assert.Equal("35d", $"{(await Lab.GetAsync("/_slm/policy"))["quorum-nightly"]!["policy"]!["retention"]!["expire_after"]}");
+        var plan = await Lab.MustAsync("Plan");
+        Assert.Contains("shorten the retention of snapshots: 90 → 14 days", plan.Output, StringComparison.Ordinal);
+
+        await Lab.MustAsync("Deploy");
+        Assert.Equal(["quorum-frequent", "quorum-nightly"], await Lab.PoliciesAsync());
+        await Lab.PassDaysAsync(4);
+        await Lab.MustAsync("Deploy");
+        Assert.Equal(["quorum-nightly"], await Lab.PoliciesAsync());
+        Assert.DoesNotContain(await Lab.SnapshotNamesAsync(Own), name => name.StartsWith("quorum-frequent", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Backup_OfThePage_IsProvedAndLeavesItsFilesWhenItIsGivenUp()
+    {
+        var page = new Page("docs/backups.md");
+        Lab.EditAsShownOn(page);
+        foreach (var command in page.Commands) await Lab.MustAsync(page.Take(command));
+
+        Assert.Contains("The policy of acme-backups needs the statements in artifacts/backup/bucket-policy.json.", Lab.Printed);
+        Assert.Contains("WritesOnlyItsOwnFolder", File.ReadAllText(Lab.At("artifacts/backup/bucket-policy.json")));
+        Assert.Contains($"in {Backup}: books came back from quorum-first-", Lab.Printed);
+        Assert.Contains($"snapshots: a restore from {Backup} would lose the last ", Lab.Printed);
+        await Lab.MustAsync("RestoreData --restore-from backup --restore-indices books --restore-prefix saved-");
+        Assert.Equal(Lab.BookCount, await Lab.CountAsync("saved-books"));
+
+        Lab.Set("InfraOptions", "");
+        await Lab.MustAsync("Deploy");
+        Assert.Equal(["quorum-nightly"], await Lab.PoliciesAsync());
+        Assert.Equal([Own], (await Lab.GetAsync("/_snapshot")).AsObject().Select(repository => repository.Key));
+        Assert.NotEmpty(Directory.GetFiles(Lab.Settings.LocalBackupFolder, "snap-*", SearchOption.AllDirectories));
+    }
+
+    [Fact]
+    public async Task Policies_OfEveryInterval_AreTakenByANodeAndRunThatOften()
+    {
+        var client = await Lab.ClientAsync();
+        await client.PutRepositoryAsync(Backup, "fs", new Dictionary<string, string?> { ["location"] = "second" }, default);
+        var intervals = SnapshotSchedule.Intervals.Split([", ", " or "], StringSplitOptions.None);
+        foreach (var (interval, name) in intervals.SelectMany(_ => (string[])[Own, Backup], (interval, name) => (interval, name)))
+        {
+            var goal = new RepositoryGoal(name, "fs", new Dictionary<string, string?>()) { Schedule = new(interval, Days: 400) };
+            var policies = new SnapshotPolicies(client, goal);
+            await policies.EnsureAsync([], default);
+
+            var id = policies.Wanted().First().Id;
+            var first = await NextRunAsync(id);
+            await Lab.PassAsync(first - Lab.Clock.Now);
+
+            Assert.Matches(SnapshotSchedule.IntervalForm, interval);
+            Assert.Equal(goal.Schedule.Every, await NextRunAsync(id) - first);
+        }
+    }
+
+    private async Task<DateTimeOffset> NextRunAsync(string policy) =>
+        DateTimeOffset.FromUnixTimeMilliseconds((long)(await Lab.GetAsync("/_slm/policy"))[policy]!["next_execution_millis"]!);
+}

@@ -1,0 +1,155 @@
+using System.Text.Json.Nodes;
+using Quorum.LocalCloud.Apply;
+using Quorum.Stories.Stack.Company;
+
+namespace Quorum.Stories.Stack;
+
+/// <summary>What has happened in the account of a running cluster, without the stack's knowledge.</summary>
+public sealed class ChangedAccountTests : CompanyStory
+{
+    [Fact]
+    public async Task Volume_RestoredWhileTheOthersHaveEveryShard_IsAdoptedUnasked()
+    {
+        var restored = new VolumeByHand(Lab, "es-a1").Restore(Lab.Clock.Now.AddDays(-1));
+
+        Assert.Contains($"es-a1-data: adopted ({restored})", await InTheWorkflowAsync("Deploy"));
+        Assert.Contains("3 volumes, encrypted", await InTheWorkflowAsync("Verify"));
+    }
+
+    [Fact]
+    public async Task Volumes_ThatDoNotFitOrAreTwo_AreNamedAndNoneIsMade()
+    {
+        var (first, second) = (new VolumeByHand(Lab, "es-a1"), new VolumeByHand(Lab, "es-b1"));
+        var both = $"{first.Restore(Lab.Clock.Now)} and {first.Copy()}";
+        var elsewhere = second.Copy(zone: $"{Lab.Settings.Region}c");
+        second.Delete();
+
+        var run = await Lab.RunAsync("ProvisionInfra");
+
+        Assert.False(run.Succeeded);
+        Assert.Contains($"es-a1: {both} have its tags", run.Output);
+        Assert.Contains($"es-b1: {elsewhere} is in {Lab.Settings.Region}c", run.Output);
+        Assert.DoesNotContain(Account.Graph.Resources, resource => resource.Name == "es-b1-data");
+    }
+
+    [Fact]
+    public async Task VolumeAndBucket_DeletedByHand_AreToldAsLostAndTheSlotHeals()
+    {
+        await Lab.CreateIndexAsync("kept");
+        new VolumeByHand(Lab, "es-a1").Delete();
+        await Lab.Clock.Delay(TimeSpan.FromMinutes(10), Lab.Cancellation);
+        Lab.World.Do(() => Lab.World.Get<Provider>().Remove(InTheAccount("snapshot-bucket")));
+
+        foreach (var command in (string[])["Plan", "Deploy"])
+        {
+            var said = (await Lab.MustAsync(command)).Output.ReplaceLineEndings(" ");
+
+            Assert.Contains($"every backup in {Lab.Settings.Infra.SnapshotBucket} is lost", said);
+            Assert.Matches("the data of es-a1 is lost.* the other nodes have every shard", said);
+        }
+
+        Assert.Equal(2, await Lab.StartedCopiesAsync("kept"));
+    }
+
+    [Theory]
+    [InlineData("0.0.0.0/0", 9200, 9300, "sg-slots lets 0.0.0.0/0 in on ports 9200 to 9300")]
+    [InlineData("10.9.0.0/16", 9300, 9300, "sg-slots lets 10.9.0.0/16 in on port 9300")]
+    public async Task Rule_ThatEndangersTheCluster_StaysAndIsNamedByAllWhoLook(string source, int from, int to, string danger)
+    {
+        AddRule("harmless", "10.9.0.0/16", 9200, 9200);
+        Assert.Contains("others have added 1 rule", await InTheWorkflowAsync("Verify"));
+        AddRule("theirs", source, from, to);
+
+        foreach (var command in (string[])["Plan", "ProvisionInfra --dry-run", "ProvisionInfra", "Smoke --write-probe false"])
+            Assert.Contains(danger, await InTheWorkflowAsync(command));
+
+        var verify = await Lab.RunAsync("Verify");
+        Assert.False(verify.Succeeded);
+        Assert.Contains("--security-group-rule-ids sgr-theirs", verify.Output);
+    }
+
+    [Theory]
+    [InlineData("sg-clients")]
+    [InlineData(null)]
+    public async Task Destroy_WhileAnApplicationRunsInTheVpc_NamesItAndStopsNoNode(string? group)
+    {
+        var tasks = await Lab.TasksAsync();
+        var inputs = new JsonObject
+        {
+            ["subnetId"] = InTheAccount("private-a").Id,
+            ["securityGroups"] = new JsonArray(group is null ? "sg-theirs" : InTheAccount(group).Id),
+            ["privateIp"] = "10.42.0.77",
+            ["description"] = "the shop",
+        };
+        Lab.World.Do(() => Account.Put(new(NetworkInterfaces.Type, "shop", "urn:shop", inputs, Custom: true, "eni-shop")));
+
+        foreach (var command in (string[])["Destroy --dry-run", StackChange.Destroy])
+        {
+            var run = await Lab.RunAsync(command);
+
+            Assert.False(run.Succeeded);
+            Assert.Equal("  eni-shop at 10.42.0.77, of the shop", run.Output.Split('\n').Last(line => line.Contains("eni-")));
+        }
+
+        Assert.Equal(tasks, await Lab.TasksAsync());
+        Assert.Contains("DependencyViolation", (await Lab.RunAsync($"{StackChange.Destroy} --allow others-in-the-network")).Output);
+    }
+
+    [Fact]
+    public async Task Destroy_WhileOurBalancersInterfacesListNoGroup_TakesThemForOurs()
+    {
+        Set("loadBalancer", "true");
+        await Lab.MustAsync("ProvisionInfra");
+
+        Assert.DoesNotContain("ELB net/", (await Lab.MustAsync("Destroy --dry-run")).Output);
+    }
+
+    [Fact]
+    [FromNothing]
+    public async Task Deploy_InAnAccountThatMayNotCreateBalancers_AdvisesASupportCase()
+    {
+        Set("loadBalancer", "true");
+        await Lab.MustAsync("LocalUp");
+        Lab.World.Get<Provider>().RefusesBalancers = true;
+
+        var refused = await Lab.RunAsync("Deploy");
+
+        Assert.DoesNotContain("remove the cause", refused.Output);
+        Assert.Contains("open a case with AWS Support", refused.Output);
+
+        Lab.World.Get<Provider>().RefusesBalancers = false;
+        await Lab.MustAsync("Deploy");
+    }
+
+    [Fact]
+    public async Task Log_OfAnUpdate_NamesDeletionsAndRepairsAndCountsTheRest()
+    {
+        AsSomebodyElse(InTheAccount("sg-slots"), inputs => inputs["tags"]!["Name"] = "by hand");
+        Set("natGateways", "one");
+
+        foreach (var (command, tense) in ((string, string)[])[("ProvisionInfra --dry-run", "would"), ("ProvisionInfra", "will")])
+        {
+            var said = (await Lab.MustAsync(command)).Output;
+
+            Assert.Contains($"{tense} delete: NatGateway nat-b, nat-c", said);
+            Assert.Contains($"{tense} repair: SecurityGroup sg-slots", said);
+            Assert.Contains($"{tense} update: 2 Route", said);
+        }
+
+        Assert.Contains("would delete: Subnet private-a, private-b, private-c", (await Lab.MustAsync("Destroy --dry-run")).Output);
+    }
+
+    private void AddRule(string name, string source, int from, int to)
+    {
+        var rule = InTheAccount("transport-in");
+        var inputs = new JsonObject
+        {
+            ["securityGroupId"] = rule.Text("securityGroupId"),
+            ["ipProtocol"] = "tcp",
+            ["fromPort"] = (double)from,
+            ["toPort"] = (double)to,
+            ["cidrIpv4"] = source,
+        };
+        Lab.World.Do(() => Account.Put(new(rule.Type, name, $"urn:{name}", inputs, Custom: true, $"sgr-{name}")));
+    }
+}

@@ -1,0 +1,114 @@
+using System.Text.Json.Nodes;
+using Quorum.Aws;
+using Quorum.LocalCloud.Apply;
+
+namespace Quorum.Stories.Stack.Company;
+
+/// <summary>What others add survives a deployment, and stops no workflow.</summary>
+public sealed class OthersTests : CompanyStory
+{
+    private const string RobotsKey = "Backup Plan, \"daily\"", TheirVpc = "vpc-0fedcba9876543210";
+
+    private List<GraphResource> Tagged => [.. Account.Graph.Resources.Where(resource => resource.Tags().Count > 0)];
+
+    private string VpcsOfTheZone => InTheAccount("dns-zone").Text("vpcs")!;
+
+    [Theory]
+    [InlineData("[]")]
+    [InlineData("""["Backup*"]""")]
+    public async Task TagsAndAVpc_AddedByOthers_SurviveEveryDeployment(string ignoreTags)
+    {
+        foreach (var resource in Tagged) AsSomebodyElse(resource, AddTheRobotsTag);
+        AssociateTheirVpc();
+        Set("ignoreTags", ignoreTags);
+
+        await InTheWorkflowAsync("Plan");
+        await InTheWorkflowAsync("Deploy");
+        Assert.Contains("nothing to change", await InTheWorkflowAsync("ProvisionInfra --dry-run"));
+        Assert.Contains("would change nothing", await InTheWorkflowAsync("Plan"));
+
+        // These two update every resource that has tags.
+        foreach (var tags in (string[])["""{"Owner":"search"}""", "{}"])
+        {
+            Set("tags", tags);
+            await Lab.MustAsync("ProvisionInfra");
+
+            Assert.All(Tagged, resource => Assert.Equal("yes", resource.Tags().GetValueOrDefault(RobotsKey)));
+            Assert.All(Tagged, resource => Assert.Equal(tags != "{}", resource.Tags().ContainsKey("Owner")));
+            Assert.Contains(TheirVpc, VpcsOfTheZone);
+        }
+    }
+
+    [Fact]
+    public async Task Tag_ThatTheTeamTakesOverFromARobot_GetsTheTeamsValue()
+    {
+        AsSomebodyElse(InTheAccount("es-a1-data"), inputs => inputs["tags"]!["Owner"] = "unknown");
+        await InTheWorkflowAsync("ProvisionInfra");
+        Set("tags", """{"Owner":"search"}""");
+
+        await Lab.MustAsync("ProvisionInfra");
+
+        Assert.Equal("search", InTheAccount("es-a1-data").Tags()["Owner"]);
+        Assert.Contains("nothing to change", await InTheWorkflowAsync("ProvisionInfra --dry-run"));
+    }
+
+    [Fact]
+    public async Task Destroy_OfAClusterThatOthersUse_NamesTheirThingsBeforeItAsks()
+    {
+        Assert.DoesNotContain("did not make", (await Lab.MustAsync("Destroy --dry-run")).Output);
+        AssociateTheirVpc();
+        var authority = InTheAccount("dns-authority");
+        var record = authority with { Urn = $"{authority.Urn}-2", Name = "theirs", Inputs = authority.Inputs.DeepClone().AsObject() };
+        AsSomebodyElse(record, inputs => inputs["name"] = "search.quorum-test.internal");
+        await AddTheirServiceAsync();
+        Lab.ConfigureRecovery("70mb");
+        await InTheWorkflowAsync("Deploy");
+
+        foreach (var command in (string[])["Destroy --dry-run", "Destroy --confirm no"])
+        {
+            var lines = (await Lab.RunAsync(command)).Output.Split('\n').Where(line => line.StartsWith("  the "));
+            Assert.Equal(
+                ["the ECS service agent", $"the zone's association with {TheirVpc}", "the DNS name search.quorum-test.internal"],
+                lines.Select(line => line.Trim()));
+        }
+    }
+
+    /// <summary>The engine ignores a zone's VPCs and an unpinned image, and must not when the old ones no longer fit.</summary>
+    [Theory]
+    [FromNothing]
+    [InlineData("dns-zone", "--vpc-cidr 10.43.0.0/16 --allow vpc")]
+    [InlineData("bastion-template", "--infra-options bastionInstanceType=t4g.small")]
+    public async Task Resource_WhoseVpcOrProcessorChanges_IgnoresNothingThatOnce(string name, string change)
+    {
+        await Lab.MustAsync("ProvisionInfra");
+
+        foreach (var isMoving in (bool[])[true, false])
+        {
+            await Lab.MustAsync($"ProvisionInfra {change}");
+
+            var stack = await new Provisioning.ProvisionStage(Lab.Clock).ReadAsync(Lab.Settings, Lab.Cancellation);
+            Assert.Equal(isMoving, stack.Graph.Named(name)!.IgnoreChanges is null);
+        }
+    }
+
+    private static void AddTheRobotsTag(JsonObject inputs)
+    {
+        if (inputs["tags"] is JsonArray list) list.Add(new JsonObject { ["key"] = RobotsKey, ["value"] = "yes" });
+        else inputs["tags"]![RobotsKey] = "yes";
+    }
+
+    private void AssociateTheirVpc() =>
+        AsSomebodyElse(InTheAccount("dns-zone"), inputs => inputs["vpcs"]!.AsArray().Add(new JsonObject { ["vpcId"] = TheirVpc }));
+
+    private async Task AddTheirServiceAsync()
+    {
+        using var aws = new AwsClients(Lab.Settings);
+        await aws.Ecs.RegisterTaskDefinitionAsync(new()
+        {
+            Family = "agent",
+            NetworkMode = "host",
+            ContainerDefinitions = [new() { Name = "agent", Image = "registry.example.org/agent:1", Memory = 64 }],
+        });
+        await aws.Ecs.CreateServiceAsync(new() { Cluster = Lab.ClusterName, ServiceName = "agent", TaskDefinition = "agent" });
+    }
+}

@@ -1,0 +1,67 @@
+using Quorum.LocalCloud.Foundation;
+
+namespace Quorum.Stories.Stack;
+
+/// <summary>A command that changes the stack, and the state in which it begins.</summary>
+internal sealed record StackChange(string Name, Shape Shape, Func<Lab, Task> SetUp, string Command)
+{
+    public const string Destroy = $"Destroy --confirm {Lab.ClusterName}";
+    public const string DestroyAll = $"{Destroy} --delete-data es-a1-data+es-b1-data+es-c1-data+snapshot-bucket+key+github-provider";
+    public const string WithGitHub = "gitHubRepository=octo-org@1234/octo-repo@5678";
+    public const string Small = """{"data":{}}""", Grown = """{"data":{},"more":{"Roles":"data","Count":1}}""";
+
+    /// <summary>With these options the graph has every type.</summary>
+    private const string Everything = $"{WithGitHub};kmsKey=own;loadBalancer=true;natGateways=one;alarmEmails=ops@example.org"
+        + ";endpointPrincipals=arn:aws:iam::111111111111:root";
+
+    private static readonly Shape Nothing = Shape.Empty.With(("InfraOptions", Everything));
+    private static readonly Shape Running = Shape.Settled.With(("InfraOptions", WithGitHub));
+
+    public static readonly StackChange[] All =
+    [
+        new("first-run", Nothing, lab => lab.MustAsync("LocalUp"), "ProvisionInfra"),
+        new("first-run-given-up", Nothing, lab => lab.MustAsync("LocalUp"), "ProvisionInfra") { Instead = _ => DestroyAll },
+        new("growth", Running, GrowAsync, "Deploy"),
+        new("growth-reverted", Running, GrowAsync, "Deploy") { Instead = Revert },
+        new("shrinking", Running, ShrinkAsync, "Deploy --allow es-more-a1-data"),
+        new("destroy", Nothing, ProvisionAsync, Destroy),
+        new("destroy-data", Nothing, ProvisionAsync, DestroyAll),
+    ];
+
+    /// <summary>Returns what somebody runs who does not want the change finished.</summary>
+    public Func<Lab, string>? Instead { get; init; }
+
+    /// <summary>A running cluster is changed by a workflow, as the deploy role.</summary>
+    public bool HasNodes => Shape.Steps.Length > 0;
+
+    /// <summary>The file that plays an object in the snapshot bucket.</summary>
+    public static string SnapshotOf(Lab lab) =>
+        Path.Combine(lab.Copy.LocalFolder, World.Buckets, lab.Settings.Infra.SnapshotBucket, "index-0");
+
+    public static void AddSnapshot(Lab lab) => lab.Copy.Write(SnapshotOf(lab), "a snapshot");
+
+    private static Task GrowAsync(Lab lab)
+    {
+        lab.Set("NodeGroups", Grown);
+        return Task.CompletedTask;
+    }
+
+    private static string Revert(Lab lab)
+    {
+        lab.Set("NodeGroups", Small);
+        return "Deploy --allow es-more-a1-data";
+    }
+
+    private static async Task ShrinkAsync(Lab lab)
+    {
+        lab.Set("NodeGroups", Grown);
+        await lab.MustAsync("Deploy");
+        lab.Set("NodeGroups", Small);
+    }
+
+    private static async Task ProvisionAsync(Lab lab)
+    {
+        await lab.MustAsync("ProvisionInfra");
+        AddSnapshot(lab);
+    }
+}

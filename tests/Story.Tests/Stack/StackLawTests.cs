@@ -1,0 +1,103 @@
+using Quorum.Infra;
+using Quorum.LocalCloud.Apply;
+using Quorum.LocalCloud.Ssm;
+using Quorum.Models.Kernel;
+using Quorum.Provisioning;
+using Quorum.Stack;
+using Quorum.Stack.Finding;
+
+namespace Quorum.Stories.Stack;
+
+/// <summary>Plays <see cref="StackTrial"/>. The seed chooses the sample.</summary>
+public sealed class StackLawTests
+{
+    private const int PointsInASample = 6, FailuresShown = 3;
+
+    public static TheoryData<string> Changes => [.. StackChange.All.Select(change => change.Name)];
+
+    [Theory]
+    [MemberData(nameof(Changes))]
+    [Trait(Tier.Name, Tier.Scheduled)]
+    [Trait("Weight", "30")]
+    public Task Change_BrokenAtEachResource_IsFinishedByThePrintedCommand(string change) => PlayAsync(change, int.MaxValue);
+
+    [Fact]
+    public Task Change_BrokenAtSomeResources_IsFinishedByThePrintedCommand() =>
+        PlayAsync(StackChange.All[SampleSeed.Value % (ulong)StackChange.All.Length].Name, PointsInASample);
+
+    [Theory]
+    [InlineData("first-run")]
+    [InlineData("growth")]
+    [Trait(Tier.Name, Tier.Scheduled)]
+    [Trait("Weight", "30")]
+    public Task Resource_DeletedByHand_IsNamedAndMadeAgain(string change) => DeleteAsync(change, int.MaxValue);
+
+    [Fact]
+    public Task SomeResources_DeletedByHand_AreNamedAndMadeAgain() => DeleteAsync("first-run", PointsInASample);
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Ci)]
+    public async Task Law_WithPlantedBugs_Fails()
+    {
+        await using var lab = await Lab.OpenAsync(StackChange.All[0].Shape);
+        var trial = await StackTrial.BeginAsync(lab, StackChange.All[0]);
+        var journal = Path.Combine(lab.Copy.LocalFolder, "stack.journal");
+
+        Assert.Contains("too much: the account has nat-a", await FailureAsync("nat-a", DropThePendingCreate));
+        Assert.Contains("already exists", await FailureAsync("role-task", DropThePendingCreateAndTheTags));
+        Assert.Contains("is locked by", await FailureAsync("vpc", DropTheNote));
+
+        void DropThePendingCreate() => File.WriteAllLines(journal, File.ReadAllLines(journal)[..^1]);
+
+        void DropThePendingCreateAndTheTags()
+        {
+            DropThePendingCreate();
+            lab.World.Get<ResourceStore>().Graph.Resources.Single(each => each.Name == "role-task").Inputs.Remove("tags");
+        }
+
+        void DropTheNote() => lab.World.Do(() => lab.World.Get<ParameterStore>().Delete(StackRecord.ParameterOf(lab.Settings)));
+
+        async Task<string> FailureAsync(string resource, Action bug)
+        {
+            var point = trial.Points.Single(each => each.Resource == resource && each.Mishap == Mishap.DeadAfter);
+            return (await Assert.ThrowsAsync<PromiseBrokenException>(() => trial.PlayAsync(point, bug))).Message;
+        }
+    }
+
+    [Fact]
+    public async Task FirstRun_OfTheLaw_HasEachTypeThatCanBeFoundAgain()
+    {
+        await using var lab = await Lab.OpenAsync(StackChange.All[0].Shape);
+        var graph = ResourceGraph.Parse(await GraphExport.ExportAsync(lab.Settings.Infra, lab.Profile));
+
+        Assert.Equal(Finders.ByType.Keys.Order(), graph.Resources.Where(each => each.Custom).Select(each => each.Type).Distinct().Order());
+    }
+
+    private static Task PlayAsync(string name, int most) =>
+        SampleAsync(name, most, trial => trial.Points, (trial, point) => trial.PlayAsync(point));
+
+    private static Task DeleteAsync(string name, int most) =>
+        SampleAsync(name, most, trial => trial.Made, (trial, resource) => trial.DeleteByHandAsync(resource));
+
+    private static async Task SampleAsync<T>(string name, int most, Func<StackTrial, List<T>> all, Func<StackTrial, T, Task> play)
+    {
+        var change = StackChange.All.Single(each => each.Name == name);
+        await using var lab = await Lab.OpenAsync(change.Shape);
+        var trial = await StackTrial.BeginAsync(lab, change);
+        var chance = new SeededRandom(SampleSeed.Value).Fork(name);
+        var points = all(trial).OrderBy(_ => chance.NextUInt64()).Take(most).ToList();
+        Assert.NotEmpty(points);
+
+        var failures = new List<string>();
+        foreach (var point in points)
+        {
+            if (await Record.ExceptionAsync(() => play(trial, point)) is not { } failure) continue;
+
+            var details = failures.Count < FailuresShown ? $"{failure}\n{lab.Printed}" : failure.Message.Split('\n')[0];
+            failures.Add($"{point}: {details}");
+        }
+
+        TestContext.Current.TestOutputHelper!.WriteLine($"[COUNT] {points.Count} points of the law of the stack");
+        Assert.True(failures is [], $"{failures.Count} of {points.Count} points failed.\n{string.Join('\n', failures)}");
+    }
+}

@@ -1,0 +1,224 @@
+using System.Net;
+using System.Text.RegularExpressions;
+using Amazon.Runtime;
+using Quorum.LocalCloud.Apply;
+using Quorum.LocalCloud.Iam;
+using Quorum.LocalCloud.Resources;
+using Quorum.LocalCloud.Ssm;
+using Quorum.Provisioning;
+using Quorum.Roll;
+using Quorum.Stack;
+using Quorum.Testing.Machine;
+using static Quorum.Testing.PromiseBrokenException;
+
+namespace Quorum.Stories.Stack;
+
+internal enum Mishap { Refused, DeadBefore, DeadAfter, Unanswered }
+
+/// <param name="Place">Of the resource's call among all writes of the command.</param>
+internal sealed record StackPoint(string Resource, int Place, Mishap Mishap);
+
+/// <summary>
+/// The law for one change: whatever fails, dies or gets no answer at a resource, the first printed command finishes it
+/// from another machine. The account and the stack are then as without the mishap.
+/// </summary>
+internal sealed class StackTrial(Lab lab, StackChange change, SavedState start)
+{
+    private static readonly string[] HoldData = [ResourceTypes.Bucket, ResourceTypes.Key, ResourceTypes.LogGroup, ResourceTypes.Volume];
+
+    private List<string> _end = [];
+    private SavedState? _done;
+
+    public List<StackPoint> Points { get; } = [];
+
+    /// <summary>The resources that the account has when the change is done.</summary>
+    public List<string> Made { get; } = [];
+
+    private ResourceStore Account => lab.World.Get<ResourceStore>();
+
+    private string LockFile => Path.Combine(lab.Copy.LocalFolder, "stack.lock");
+
+    /// <summary>Runs the change without a mishap, and finds its points.</summary>
+    public static async Task<StackTrial> BeginAsync(Lab lab, StackChange change)
+    {
+        await change.SetUp(lab);
+        var start = await lab.SaveAsync();
+        var trial = new StackTrial(lab, change, start);
+
+        await lab.RestoreAsync(start);
+        var runner = new Runner();
+        await runner.RunAsync(() => trial.MustAsync(change.Command));
+        if (change.Instead is not null) await trial.MustAsync(change.Instead(lab));
+
+        trial._end = await trial.FactsAsync();
+        trial.Made.AddRange(trial.Account.Graph.Resources.Where(resource => resource.Custom).Select(resource => resource.Name));
+
+        // ECS refuses to delete a cluster that has services.
+        if (change.HasNodes) trial.Made.Remove("ecs-cluster");
+
+        trial.Points.AddRange(
+            from write in runner.Writes.Index()
+            where write.Item.Resource is not null
+            from mishap in Enum.GetValues<Mishap>()
+            select new StackPoint(write.Item.Resource!, write.Index, mishap));
+        trial._done = await lab.SaveAsync();
+        return trial;
+    }
+
+    /// <param name="plantedBug">Spoils what the mishap has left.</param>
+    public async Task PlayAsync(StackPoint point, Action? plantedBug = null)
+    {
+        await lab.RestoreAsync(start);
+        var said = await (point.Mishap switch
+        {
+            Mishap.Refused => RefuseAsync(point),
+            Mishap.Unanswered => LoseTheAnswerAsync(point),
+            _ => DieAsync(point),
+        });
+        RequireClosedBucket();
+        var volumes = lab.World.Get<Inventory>().Volumes.ToDictionary(volume => volume.Slot, volume => volume.Id);
+        plantedBug?.Invoke();
+
+        if (change.Instead is not null || said is not null)
+        {
+            var next = change.Instead?.Invoke(lab) ?? PrintedAdvice.First(said!)?.Commands[0];
+            Require(next is not null, "no command was printed");
+
+            // The record of what is under way keeps no consent, so the person gives it again.
+            var consent = Regex.Match(change.Command, @" --(confirm|allow) \S+").Value;
+            await new Runner().RunAsync(() => MustAsync(next!.Contains(consent) ? next : next + consent));
+        }
+
+        await RequireTheEndAsync();
+        foreach (var volume in lab.World.Get<Inventory>().Volumes)
+            Require(volumes.GetValueOrDefault(volume.Slot, volume.Id) == volume.Id, $"the volume of {volume.Slot} was made anew");
+    }
+
+    /// <summary>
+    /// Deletes a resource by hand once the change is done. The dry run and the run name it, and say what was lost with it.
+    /// The deploy role makes it again, or prints the command for an administrator.
+    /// </summary>
+    public async Task DeleteByHandAsync(string name)
+    {
+        await lab.RestoreAsync(_done!);
+        var resource = Account.Graph.Resources.Single(each => each.Name == name);
+        if (resource.Type == ResourceTypes.Volume) new VolumeByHand(lab, resource.Slot).Delete();
+        else lab.World.Do(() => lab.World.Get<Provider>().Remove(resource));
+
+        var planned = await lab.MustAsync("ProvisionInfra --dry-run");
+        var run = await RunAsync("ProvisionInfra");
+
+        // A role that has lost its own rights cannot take the lock, so only an administrator learns more.
+        if (run.Output.Contains("the cluster's lock cannot be taken") && run.Output.Contains("check the rights"))
+            run = await lab.MustAsync("ProvisionInfra");
+
+        foreach (var said in (string[])[planned.Output, run.Output])
+        {
+            Require(said.Contains($"{name}: is gone"), $"it is not named as gone: {said}");
+            Require(Regex.IsMatch(said, "warning: .* (is|are) (lost|deleted)") == HoldData.Contains(resource.Type), $"its loss: {said}");
+        }
+
+        if (!run.Succeeded)
+        {
+            Require(run.Output.Contains("Log in as an administrator"), run.Output);
+            run = await lab.MustAsync("ProvisionInfra");
+        }
+
+        Require(Regex.IsMatch(run.Output, $@"will make again: \w+ {name}\b"), $"its repair is not named: {run.Output}");
+        if (change.HasNodes) await MustAsync("Deploy");
+        await RequireTheEndAsync();
+    }
+
+    private async Task RequireTheEndAsync()
+    {
+        var end = await FactsAsync();
+        string[] differences =
+            [.. end.Except(_end).Select(fact => $"too much: {fact}"), .. _end.Except(end).Select(fact => $"missing: {fact}")];
+        Require(differences is [], string.Join('\n', differences));
+    }
+
+    /// <returns>Null when the command got done all the same.</returns>
+    private async Task<string?> LoseTheAnswerAsync(StackPoint point)
+    {
+        LabRun run = null!;
+        lab.World.Do(() => lab.World.Get<Provider>().Unanswered.Add(point.Resource));
+        await new Runner().RunAsync(async () => run = await RunAsync(change.Command));
+        Require(lab.World.Get<Provider>().Unanswered.Count == 0, "no answer was lost");
+        Require(run.Output.Contains($"{point.Resource}: {(run.Succeeded ? "adopted" : "RequestError")}"), $"it is not named: {run.Output}");
+        return run.Succeeded ? null : run.Output;
+    }
+
+    private async Task<string?> RefuseAsync(StackPoint point)
+    {
+        LabRun run = null!;
+        await new Runner().RunAsync(async () => run = await lab.RefusingAsync(point.Resource, () => RunAsync(change.Command)));
+        Require(!run.Succeeded && run.Output.Contains($"{point.Resource}: LimitExceeded"), "the failure does not name its cause");
+        return run.Output;
+    }
+
+    private async Task<string?> DieAsync(StackPoint point)
+    {
+        var runner = new Runner(point.Place, isWritten: point.Mishap == Mishap.DeadAfter);
+        await runner.RunAsync(() => RunAsync(change.Command));
+        Require(runner.IsDead && runner.Writes[^1].Resource == point.Resource, "the command wrote in another order than before");
+
+        MoveToAnotherMachine();
+        await lab.Clock.Delay(RollPolicies.For(lab.Settings).Lock.Expiry + TimeSpan.FromSeconds(1), lab.Cancellation);
+        return (await RunAsync("Status")).Output;
+    }
+
+    /// <summary>Gives the dead run another host, in its lock and in its note.</summary>
+    private void MoveToAnotherMachine() => lab.World.Do(() =>
+    {
+        File.WriteAllText(LockFile, File.ReadAllText(LockFile).Replace($"@{Dns.GetHostName()} ", "@elsewhere "));
+        var parameters = lab.World.Get<ParameterStore>();
+        var note = parameters.Find(StackRecord.ParameterOf(lab.Settings))!;
+        parameters.Put(note with { Kept = Regex.Replace(note.Kept, "(?<=\"(host|place)\":\")[^\"]*", "elsewhere") });
+    });
+
+    private void RequireClosedBucket()
+    {
+        var guards = Account.Graph.Resources.Count(resource => resource.Name is "snapshot-bucket-closed" or "snapshot-bucket-policy");
+        Require(guards == 2 || !File.Exists(StackChange.SnapshotOf(lab)), "a bucket with a snapshot is open");
+    }
+
+    private async Task MustAsync(string command)
+    {
+        // SNS lists no id for a subscription that is not confirmed. One that the stack lacks goes with its topic, uncounted.
+        var (stack, _) = await new ProvisionStage(lab.Clock).ReadAsync(lab.Settings, lab.Cancellation);
+        var before = Account.Graph.Resources.Count(each => each.Type != GraphTopics.SubscriptionType || stack.ByUrn(each.Urn) is not null);
+        var run = await RunAsync(command);
+        Require(run.Succeeded, $"{command} failed: {run.Output}");
+        if (!command.StartsWith("Destroy")) return;
+
+        var deleted = before - Account.Keys.Count();
+        Require(Regex.IsMatch(run.Output, $@"\b{deleted} resources of \S+ will be deleted"), $"it deleted {deleted}, and announced others");
+    }
+
+    private Task<LabRun> RunAsync(string command) =>
+        lab.RunAsync(PrintedAdvice.Words(command), new() { Role = change.HasNodes ? DeployRole() : null });
+
+    private SessionAWSCredentials DeployRole()
+    {
+        var role = lab.Settings.Infra.RoleName("deploy");
+        var arn = $"arn:aws:sts::{lab.Settings.AccountId}:assumed-role/{role}/GitHubActions";
+        var session = new Session("ASIADEPLOY", role, arn, "AROADEPLOY:GitHubActions", lab.Clock.Now.AddHours(1), "its key", "its-token");
+        lab.World.Do(() => lab.World.Get<Sessions>().Add(session));
+        return new(session.AccessKeyId, session.Secret, session.Token);
+    }
+
+    private async Task<List<string>> FactsAsync()
+    {
+        var stack = await new ProvisionStage(lab.Clock).ReadAsync(lab.Settings, lab.Cancellation);
+        var books = change.HasNodes ? await (await lab.ClientAsync()).CountAsync(Lab.Books, lab.Cancellation) : 0;
+        return
+        [
+            .. Account.Graph.Resources.Select(resource => $"the account has {resource.Id} with {resource.Inputs.ToJsonString()}"),
+            .. stack.Graph.Resources.Where(each => each.Custom).Select(each => $"the stack has {each.Name}, protected: {each.Protect}"),
+            $"{stack.Pending.Count} pending operations",
+            $"locked: {File.Exists(LockFile)}",
+            $"a snapshot: {File.Exists(StackChange.SnapshotOf(lab))}",
+            $"{books} documents",
+        ];
+    }
+}

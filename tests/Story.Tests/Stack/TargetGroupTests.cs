@@ -1,0 +1,67 @@
+using System.Text.Json;
+using Quorum.LocalCloud.Apply;
+using Quorum.Stories.Kibana;
+using Quorum.Stories.Outages;
+using Quorum.Stories.Stack.Company;
+
+namespace Quorum.Stories.Stack;
+
+/// <summary>Auto Scaling launches no instance for a group whose target group was deleted.</summary>
+public sealed class TargetGroupTests : CompanyStory
+{
+    [Fact]
+    public async Task Balancer_SwitchedOnAndOff_IsDetachedAndTheTeamsTargetGroupStays()
+    {
+        new TeamsBalancer(Lab).Make();
+        Attach("es-a1", TeamsBalancer.GroupArn);
+
+        await ProvisionAsync(loadBalancer: "true");
+        var ours = Assert.Single(AttachedTo("es-b1"));
+        Assert.Equal([ours, TeamsBalancer.GroupArn], AttachedTo("es-a1"));
+
+        await ProvisionAsync(loadBalancer: "false");
+        Assert.Empty(AttachedTo("es-b1"));
+        Assert.Equal([TeamsBalancer.GroupArn], AttachedTo("es-a1"));
+        Assert.Contains("nothing to change", await InTheWorkflowAsync("ProvisionInfra --dry-run"));
+    }
+
+    [Fact]
+    public async Task Slots_ThatLeaveTheBalancer_AreDetachedOnceTheirSuccessorsRun()
+    {
+        await ProvisionAsync(loadBalancer: "true");
+        Lab.Set("NodeGroups", """{"data":{"LoadBalancer":false},"front":{"Roles":"ingest"}}""");
+
+        await Lab.MustAsync("ProvisionInfra");
+        Assert.Single(AttachedTo("es-a1"));
+
+        await Lab.MustAsync("Deploy");
+        Assert.Empty(AttachedTo("es-a1"));
+        Assert.Single(AttachedTo("es-front-a1"));
+    }
+
+    [Fact]
+    public async Task TargetGroup_ThatAnOlderReleaseDeletedAndLeftAttached_IsDetachedAndTheSlotReturns()
+    {
+        await ProvisionAsync(loadBalancer: "false");
+        Attach("es-b1", TeamsBalancer.GroupArn.Replace(TeamsBalancer.Name, $"{Lab.ClusterName}-es"));
+        new StruckSlot(Lab, "es-b1").Do(slot => slot.EndInstance());
+        await Lab.UntilAsync(status => status.Problem?.Name == "no-instance");
+        Assert.Matches("(?s)target groups not found.*→ [^\n]*ProvisionInfra", await InTheWorkflowAsync("Status"));
+
+        await InTheWorkflowAsync("ProvisionInfra");
+
+        Assert.Empty(AttachedTo("es-b1"));
+        await Lab.UntilAsync(Lab.IsWhole);
+    }
+
+    private IEnumerable<string> AttachedTo(string slot) => InTheAccount($"{slot}-group").TargetGroups;
+
+    private void Attach(string slot, string arn) => AsSomebodyElse(InTheAccount($"{slot}-group"), inputs =>
+        inputs[GraphResource.TargetGroupsInput] = JsonSerializer.SerializeToNode(AttachedTo(slot).Append(arn)));
+
+    private Task<LabRun> ProvisionAsync(string loadBalancer)
+    {
+        Set("loadBalancer", loadBalancer);
+        return Lab.MustAsync("ProvisionInfra");
+    }
+}
