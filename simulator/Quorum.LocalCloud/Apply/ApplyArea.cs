@@ -39,6 +39,9 @@ internal static class ApplyArea
         app.MapOwn("POST", "resources/delete/{*name}", context => ChangeAsync(world, context, provider.Delete));
         app.MapOwn("PUT", "refusals/{name}", context => Answer(() => provider.Refused.Add(NameIn(context))));
         app.MapOwn("DELETE", "refusals/{name}", context => Answer(() => provider.Refused.Remove(NameIn(context))));
+        app.MapOwn("PUT", "lost-answers/{name}", context => Answer(() => provider.Unanswered.Add(NameIn(context))));
+        app.MapOwn("PUT", "unreadable/{name}", context => Answer(() => provider.Unreadable.Add(NameIn(context))));
+        app.MapOwn("DELETE", "unreadable/{name}", context => Answer(() => provider.Unreadable.Remove(NameIn(context))));
         app.MapOwn("PUT", "company", async context =>
         {
             var rules = await JsonSerializer.DeserializeAsync<CompanyRules>(context.Request.Body, Graph.Json);
@@ -53,8 +56,16 @@ internal static class ApplyArea
     {
         var effects = world.Get<Provider>().Effects;
         var inventory = world.Get<Inventory>();
-        var resources = world.Get<ResourceStore>().Graph.Resources
-            .Select(resource => new { resource, isIntact = effects.IsIntact(resource), awsId = LookupArea.IdOf(resource, inventory) });
+
+        // The provider treats a key that is pending deletion as gone.
+        var visible = world.Get<ResourceStore>().Graph.Resources.Where(resource => resource.Text(LookupArea.KeyState) != "PendingDeletion");
+        var resources = visible.Select(resource => new
+        {
+            resource,
+            isIntact = effects.IsIntact(resource),
+            awsId = LookupArea.IdOf(resource, inventory),
+            readError = world.Get<Provider>().Unreadable.Contains(resource.Name) ? "ServiceUnavailable: it could not be read" : null,
+        });
         return new { isOfARelease = inventory.Applied.Count > 0, resources = resources.ToList() };
     }
 

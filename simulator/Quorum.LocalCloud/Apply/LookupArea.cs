@@ -1,4 +1,3 @@
-using System.Xml.Linq;
 using Quorum.LocalCloud.Ec2;
 using Quorum.LocalCloud.Ecs;
 using Quorum.LocalCloud.Foundation;
@@ -10,6 +9,9 @@ namespace Quorum.LocalCloud.Apply;
 /// <summary>Lists the resources whose id AWS chooses. An answer has only what tells one resource from another.</summary>
 internal sealed class LookupArea(ResourceStore store)
 {
+    /// <summary>No program has this input. A rehearsal sets it on a key to schedule its deletion.</summary>
+    public const string KeyState = "keyState";
+
     private const string Kms = "TrentService";
     private const string Association = "aws:ec2/routeTableAssociation:RouteTableAssociation";
     private const string RouteTable = "aws:ec2/routeTable:RouteTable";
@@ -40,11 +42,7 @@ internal sealed class LookupArea(ResourceStore store)
         operations.Add(AwsXml.Ec2, "DescribeNetworkInterfaces", call => NetworkInterfaces.Describe(call, world.Get<ResourceStore>().Graph));
         area.MapBalancing(world, operations);
         area.MapKeys(operations);
-
-        operations.AddService(RestCall.Route53, "route53", call => [new($"route53:{call.Operation}", Right.Any)]);
-        operations.Add(RestCall.Route53, "ListHostedZonesByVPC", area.Zones);
-        operations.Add(RestCall.Route53, "GetHostedZone", area.Zone);
-        operations.Add(RestCall.Route53, "ListResourceRecordSets", area.Records);
+        new ZoneCalls(world).Map(operations);
     }
 
     /// <summary>Returns the id by which the provider imports the resource, or null when that follows from its name.</summary>
@@ -142,46 +140,15 @@ internal sealed class LookupArea(ResourceStore store)
 
     private void MapKeys(AwsOperations operations)
     {
-        operations.AddService(Kms, "kms", call => [new($"kms:{call.Operation}", Right.Any)]);
+        operations.AddService(Kms, "kms", call =>
+            [new($"kms:{call.Operation}", call.Text("KeyId") is ['a', 'r', 'n', ':', ..] arn ? arn : Right.Any)]);
         operations.Add(Kms, "ListKeys", _ => new { Keys = All(ResourceTypes.Key).Select(key => new { KeyId = key.Id }) });
         operations.Add(Kms, "DescribeKey", call =>
         {
-            var key = store.Graph.ById(ResourceTypes.Key, call.Required("KeyId"))
+            var key = store.Graph.ById(ResourceTypes.Key, call.Required("KeyId").Split('/')[^1])
                 ?? throw new AwsException("NotFoundException", "The key does not exist");
-            return new { KeyMetadata = new { KeyId = key.Id, Description = key.Text("description"), KeyState = "Enabled" } };
+            var state = key.Text(KeyState) ?? "Enabled";
+            return new { KeyMetadata = new { KeyId = key.Id, Description = key.Text("description"), KeyState = state } };
         });
-    }
-
-    private GraphResource ZoneOf(AwsRequest call) => store.Graph.ById(ResourceTypes.Zone, call.Required(RestCall.Path).Split('/')[2])
-        ?? throw new AwsException("NoSuchHostedZone", "No hosted zone has this id.", 404);
-
-    private XElement Zone(AwsRequest call)
-    {
-        var zone = ZoneOf(call);
-        var ids = AwsRequest.Items(zone.Inputs["vpcs"]).Select(vpc => new XElement("VPCId", $"{vpc!["vpcId"]}"));
-        return new(
-            "GetHostedZoneResponse",
-            new XElement("HostedZone", new XElement("Config", new XElement("Comment", zone.Text("comment")))),
-            new XElement("VPCs", ids.Select(id => new XElement("VPC", id))));
-    }
-
-    private XElement Records(AwsRequest call)
-    {
-        var zone = ZoneOf(call);
-        var stack = store.Graph.Around(zone);
-        var declared = stack.OfType("aws:route53/record:Record").Where(record => record.Text("zoneId") == zone.Id);
-        var slots = stack.OfType(ResourceTypes.Group).Where(group => group.Slot.Length > 0);
-        var names = declared.Select(record => record.AwsName).Concat(slots.Select(group => $"{group.Slot}.{zone.AwsName}"));
-        var records = names.Select(name => new XElement("ResourceRecordSet", new XElement("Name", $"{name}.")));
-        return new("ListResourceRecordSetsResponse", new XElement("ResourceRecordSets", records));
-    }
-
-    private XElement Zones(AwsRequest call)
-    {
-        var zones =
-            from zone in All(ResourceTypes.Zone)
-            where AwsRequest.Items(zone.Inputs["vpcs"]).Any(vpc => $"{vpc!["vpcId"]}" == call.Required("vpcid", "InvalidInput"))
-            select new XElement("HostedZoneSummary", new XElement("HostedZoneId", zone.Id), new XElement("Name", $"{zone.AwsName}."));
-        return new("ListHostedZonesByVPCResponse", new XElement("HostedZoneSummaries", zones));
     }
 }

@@ -12,6 +12,9 @@ internal sealed class Provider(World world, ResourceStore store)
     /// <summary>A rehearsal names resources here whose next change is carried out, while its answer is lost.</summary>
     public HashSet<string> Unanswered { get; } = [];
 
+    /// <summary>A rehearsal names resources here whose refresh fails.</summary>
+    public HashSet<string> Unreadable { get; } = [];
+
     /// <summary>AWS lets some new accounts create no load balancer until its support has lifted that.</summary>
     public bool RefusesBalancers { get; set; }
 

@@ -40,6 +40,7 @@ internal sealed class ResourceEffects(World world, Inventory inventory, Graph gr
         {
             case ResourceTypes.Cluster: RemoveCluster(resource.AwsName); break;
             case ResourceTypes.Parameter: world.Get<ParameterStore>().Delete(resource.AwsName); break;
+            case ResourceTypes.Zone: RemoveNames(SiteOf(resource)); break;
             case ResourceTypes.Volume when resource.Slot.Length > 0: RemoveVolume(KeyOf(resource)); break;
             case ResourceTypes.Template: inventory.Templates.RemoveAll(each => each.Id == IdOf("lt", resource)); break;
             case ResourceTypes.Group: RemoveGroup(KeyOf(resource)); break;
@@ -263,6 +264,8 @@ internal sealed class ResourceEffects(World world, Inventory inventory, Graph gr
         foreach (var instance in cluster.Instances.ToArray()) _ecs.DeregisterInstance(instance);
         _ecs.DeleteCluster(cluster);
     }
+
+    private void RemoveNames(Site site) => site.UnnamedInstances = [.. inventory.SlotsOf(site).Select(instance => instance.Id)];
 
     private void RemoveGroup(string key)
     {

@@ -26,6 +26,7 @@ internal static class RestCall
         "GET" when request.Path == "/2013-04-01/hostedzonesbyvpc" => "ListHostedZonesByVPC",
         "GET" when request.Path.StartsWithSegments("/2013-04-01/hostedzone") =>
             request.Path.Value!.EndsWith("/rrset", StringComparison.Ordinal) ? "ListResourceRecordSets" : "GetHostedZone",
+        "POST" when request.Path.Value!.Split('/') is [_, "2013-04-01", "hostedzone", _, "rrset", ..] => "ChangeResourceRecordSets",
         "GET" when request.Query.ContainsKey("versions") => "ListObjectVersions",
         "POST" when request.Query.ContainsKey("delete") => "DeleteObjects",
         "PUT" when request.Query.ContainsKey("publicAccessBlock") => "PutPublicAccessBlock",

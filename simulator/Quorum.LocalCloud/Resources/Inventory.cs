@@ -169,6 +169,9 @@ public sealed class Inventory(World world) : IStatePart
     public IEnumerable<InventoryInstance> SlotsOf(Site site) =>
         Instances.Where(instance => instance.Site == site.Number && instance.Slot.Length > 0 && instance.Runs);
 
+    /// <summary>The running instances of a site's slots whose names are in its private zone.</summary>
+    public IEnumerable<InventoryInstance> NamedSlotsOf(Site site) => SlotsOf(site).ExceptBy(site.UnnamedInstances ?? [], each => each.Id);
+
     /// <summary>A later site's balancer takes its address as a slot does.</summary>
     public string BalancerAddressOf(Site site) => site.Number == 0 ? Address(BalancerHost) : AddressOf(site.Key("balancer"));
 

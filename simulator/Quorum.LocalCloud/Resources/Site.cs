@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Quorum.LocalCloud.Resources;
 
 /// <summary>One stack's part of the account. Each cluster has a network of its own, and slots that are called as the others' are.</summary>
@@ -11,6 +13,10 @@ public class Site
 
     /// <summary>Name of the private DNS zone of the slots; empty when the stack has none.</summary>
     public string PrivateZone { get; set; } = "";
+
+    /// <summary>The ids of the instances whose DNS names were deleted with the zone. Only a first boot writes a name.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public List<string>? UnnamedInstances { get; set; }
 
     /// <summary>Null when the stack has none.</summary>
     public InventoryBalancer? Balancer { get; set; }

@@ -25,13 +25,11 @@ public sealed class Access : Part
         var keyArn = encryption.KeyArn ?? Output.Create("");
         var instanceRights = Output.Tuple(discovery.Zone.Arn, snapshots.Bucket.Arn, keyArn)
             .Apply(arns => InstanceRights(arns.Item1, arns.Item2, arns.Item3));
-        var executionRights = Output.Tuple(observability.Logs.Arn, keyArn)
-            .Apply(arns => ExecutionRights(arns.Item1, arns.Item2));
+        var executionRights = keyArn.Apply(key => ExecutionRights(observability.LogsArn, key));
         var taskRights = Output.Tuple(snapshots.Bucket.Arn, keyArn)
             .Apply(arns => TaskRights(arns.Item1, arns.Item2));
         var bastionRights = keyArn.Apply(BastionRights);
-        var kibanaRights = Output.Tuple(observability.Logs.Arn, keyArn)
-            .Apply(arns => KibanaAgentRights(arns.Item1, arns.Item2));
+        var kibanaRights = keyArn.Apply(key => KibanaAgentRights(observability.LogsArn, key));
 
         // The boundary is a separate resource, created before the roles. Whoever may give a role rights must not also
         // decide how far those rights may go.

@@ -75,6 +75,12 @@ public sealed class Observability : Part
     public LogGroup Logs { get; }
 
     /// <summary>
+    /// It follows from the name. The resource's own ARN is unknown while a deleted group is planned again, so a preview would
+    /// update each policy that has it, and ask for an administrator.
+    /// </summary>
+    internal string LogsArn => Config.Arn("logs", $"log-group:{Config.LogGroup}");
+
+    /// <summary>
     /// Returns the IAM pattern of the cluster's alarm names. No cluster's name has a slash, so the pattern cannot match
     /// another cluster's alarms.
     /// </summary>

@@ -12,6 +12,7 @@ using Quorum.Secrets;
 using Quorum.Settings;
 using Quorum.Smoke;
 using Quorum.Snapshots;
+using Quorum.Stack;
 using Quorum.Status;
 
 namespace Quorum.Roll;
@@ -38,6 +39,7 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
     public async Task<StageRun<RolledCluster>> RunAsync(
         string stage, Goal goal, Policy policy, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
+        await RequireOneVolumeAsync(goal, cancellation);
         var history = new RollHistory(context.Clock, _steps.Watch(progress));
         var world = World(await cluster.ConnectorAsync(ClusterUse.Deploy, cancellation), history, progress);
         return await ProveAsync(stage, goal, history, RollAsync, progress, cancellation);
@@ -86,11 +88,16 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
 
             await foreach (var goal in afterwards)
             {
+                await RequireOneVolumeAsync(goal, cancellation);
                 history.Rolls.Add(await new RollDriver(WorldFor(goal), policy).RunAsync(goal, cancellation));
                 if (history.Rolls[^1].End != RollEnd.Completed) break;
             }
         }
     }
+
+    /// <exception cref="StageException">The goal gives a slot a new instance that could not start.</exception>
+    public Task RequireOneVolumeAsync(Goal goal, CancellationToken cancellation) =>
+        new SecondVolumes(context.Aws.Ec2, context.Settings, cancellation).RequireNoneAsync(goal, cluster.Site.Instances);
 
     private RollWorld World(
         Func<IReadOnlyList<Uri>, ElasticsearchClient> connect, RollHistory history, IProgress<StageProgress> progress)
@@ -106,6 +113,7 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
         {
             BeforeFirstSet = async (next, cancelled) =>
             {
+                await new SlotNames(context, progress, cancelled).WriteMissingAsync();
                 await ecs.FreshenAsync(cancelled);
 
                 var pull = new ImagePull(context.Aws.Ecs, context.Settings.EcsClusterName, context.Clock);

@@ -53,6 +53,7 @@ internal sealed record RefreshInstancesCommand(string? SlotToRefresh = null) : C
     {
         var cluster = await run.ClusterAsync();
         var chosen = await ChooseAsync(run, cluster);
+        await new ProvedRoll(run.Context, cluster).RequireOneVolumeAsync(chosen.Goal, run.Cancellation);
         var seen = await cluster.ObserveAsync(chosen.Goal, ClusterUse.Deploy, run.Cancellation);
 
         var plan = RefreshPlan.Of(seen, chosen.Goal, RollPolicies.For(run.Settings));

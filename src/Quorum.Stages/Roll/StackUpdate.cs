@@ -33,7 +33,11 @@ internal sealed class StackUpdate(StageContext context, IProgress<StageProgress>
         {
             var result = await UpdateAsync();
             if (result.Changes.Count > 0) await context.Aws.Changes.AnnounceAsync(Change.Lasts);
-            return result with { Outcome = held.Warn(result.Outcome) };
+
+            var outcome = held.Warn(result.Outcome);
+            if (await new SlotNames(context, progress, cancellation).WriteMissingAsync() is { } warning)
+                outcome = outcome.With(StageOutcome.Warning, warning) with { Result = StageResult.Changed };
+            return result with { Outcome = outcome };
         }
         finally
         {

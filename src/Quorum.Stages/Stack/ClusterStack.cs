@@ -4,6 +4,7 @@ using Quorum.Provisioning;
 using Quorum.Provisioning.Pinning;
 using Quorum.Settings;
 using Quorum.Stack.Engines;
+using Quorum.Stack.Finding;
 
 namespace Quorum.Stack;
 
@@ -35,6 +36,13 @@ internal sealed class ClusterStack : IDisposable
 
     public StackClients Clients => field ??= _access.Clients?.Invoke() ?? StackClients.Of(_ownClients = new(Settings));
 
+    /// <summary>Null on the embedded AWS, where reading the state costs nothing.</summary>
+    private SharedExport? Export => Settings.Cloud == CloudKind.Aws ? Clients.Export : null;
+
+    private bool IsUnsettled => State.Pending.Count > 0
+        || RepairNote.In(State.Graph) is not null
+        || Ownership.UnprovedIn(State, State.Graph, Settings.ClusterName).Count > 0;
+
     /// <exception cref="WrongStackException">It belongs to another cluster, or this cluster has another.</exception>
     public static async Task<ClusterStack> OpenAsync(
         StackAccess access, QuorumSettings settings, bool writes, IProgress<StageProgress>? progress, CancellationToken cancellation)
@@ -42,7 +50,7 @@ internal sealed class ClusterStack : IDisposable
         var stack = new ClusterStack(access, settings, writes, progress ?? new Progress<StageProgress>());
         try
         {
-            await stack.ReadAsync(cancellation);
+            await (access.SharesExport && !writes ? stack.ReadOnceAsync(cancellation) : stack.ReadAsync(cancellation));
 
             // An embedded AWS has one stack, which lies beside it. LocalClusterName guards that.
             if (settings.Cloud == CloudKind.Aws) await new StackGuard(settings, stack.Clients).RequireAsync(stack.State, cancellation);
@@ -55,18 +63,36 @@ internal sealed class ClusterStack : IDisposable
         }
     }
 
-    public async Task ReadAsync(CancellationToken cancellation) => State = await Engine.ReadAsync(cancellation);
+    public async Task ReadAsync(CancellationToken cancellation)
+    {
+        Export?.Forget();
+        await ReadOnceAsync(cancellation);
+    }
 
-    /// <summary>Removes the lock of a run that died, and adopts what that run had half made.</summary>
+    /// <summary>
+    /// Removes the lock of a run that died, and settles what that run was creating or deleting. It reads no other resource, so
+    /// the guards see others' changes as they would without the failure.
+    /// </summary>
     public async Task RepairAsync(CancellationToken cancellation)
     {
         var record = await RecordAsync(cancellation);
-        if (!State.Exists || (State.Pending.Count == 0 && record.Runs.Count == 0)) return;
+        if (!State.Exists || (!IsUnsettled && record.Runs.Count == 0)) return;
 
-        // The refresh comes first because it needs the lock: an update that still runs has pending operations too.
+        // A refresh comes first because it needs the lock: an update that still runs has pending operations too.
+        var settling = new SavedRefresh(this, cancellation);
+        var deleting = State.PendingDeletes.Where(urn => State.Graph.ByUrn(urn) is not null).ToList();
         await Engine.ConfigureAsync(AmiLock.Pinned(Settings), cancellation);
-        await RefreshAsync(cancellation);
-        if (State.Pending.Count > 0) await new Strays(this, cancellation).SettlePendingAsync();
+        await RefreshAsync(deleting, cancellation);
+        if (IsUnsettled || deleting.Count > 0) await settling.SettleAsync(await new Strays(this, cancellation).DecideAsync());
+    }
+
+    /// <summary>Makes the next repair look these creates up, and refresh these URNs. The note takes over the pending operations.</summary>
+    public async Task NoteForRepairAsync(IEnumerable<GraphResource> creates, IEnumerable<string> stale, CancellationToken cancellation)
+    {
+        await ReadAsync(cancellation);
+        var note = RepairNote.For(State.Graph);
+        note = note with { Creates = [.. State.PendingCreates, .. creates], Stale = [.. note.Stale, .. State.PendingDeletes, .. stale] };
+        await MendAsync(new() { Note = note }, cancellation, staysOnRecord: true);
     }
 
     /// <summary>Takes resources out of the state, and leaves them in the account. The next update makes new ones.</summary>
@@ -86,15 +112,13 @@ internal sealed class ClusterStack : IDisposable
         await ReadAsync(cancellation);
     }
 
-    public async Task RefreshAsync(CancellationToken cancellation)
+    /// <summary>This also saves the tags of others. <see cref="SavedRefresh"/> takes them out again.</summary>
+    /// <param name="urns">Null for all resources.</param>
+    public async Task RefreshAsync(IReadOnlyList<string>? urns, CancellationToken cancellation)
     {
         _progress.Report(new(Settings.Profile, "reading the account's state"));
-        var known = State.Graph.Resources.Where(resource => resource.Custom);
-        var settled = known.ExceptBy(State.Pending.Select(operation => operation.Resource.Urn), resource => resource.Urn).ToList();
-
-        await WriteAsync(() => Engine.RefreshAsync(cancellation), cancellation);
+        await WriteAsync(() => Engine.RefreshAsync(urns, cancellation), cancellation);
         await ReadAsync(cancellation);
-        Log.TellGone(settled.Where(resource => State.Graph.ByUrn(resource.Urn) is null));
     }
 
     public async Task UnprotectAsync(IEnumerable<string> urns, CancellationToken cancellation)
@@ -137,6 +161,10 @@ internal sealed class ClusterStack : IDisposable
             await noting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             throw;
         }
+        finally
+        {
+            Export?.Forget();
+        }
 
         if (staysOnRecord) _record = _record! with { Runs = [own.EndedAt(_access.Clock.Now)] };
         else await NoteAsync([]);
@@ -157,6 +185,9 @@ internal sealed class ClusterStack : IDisposable
         Engine.Dispose();
         _ownClients?.Dispose();
     }
+
+    private async Task ReadOnceAsync(CancellationToken cancellation) =>
+        State = await (Export?.GetAsync(() => Engine.ReadAsync(cancellation)) ?? Engine.ReadAsync(cancellation));
 
     private async Task<StackRecord> RecordAsync(CancellationToken cancellation) =>
         _record ??= await StackRecord.ReadAsync(Clients.Ssm, Settings, cancellation);

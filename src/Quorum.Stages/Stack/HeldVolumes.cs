@@ -56,6 +56,7 @@ internal sealed partial class HeldVolumes(StageContext context)
             from volume in volumes
             let slot = volume.Tags.Value(TaggedInstances.SlotTag)!
             where _reasons.ContainsKey(slot)
+            orderby volume.IsAttached() descending
             select (slot, new HeldVolume((int?)volume.Size ?? 0, (int?)volume.Iops ?? 0, (int?)volume.Throughput ?? 0));
         return held.DistinctBy(each => each.slot).ToDictionary();
     }

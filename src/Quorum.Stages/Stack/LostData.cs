@@ -33,6 +33,8 @@ internal static class LostData
         AwsTypes.Key => $"the key {gone.Id} is deleted, and no new key reads its volumes, snapshots and secrets. "
             + $"While KMS still waits, take that back and enable the key: aws kms cancel-key-deletion --key-id {gone.Id}",
         AwsTypes.LogGroup => $"the logs in {gone.Text("name")} are lost, because the log group was deleted",
+        AwsTypes.Zone => $"the DNS names in {gone.Text("name")} are lost, because the hosted zone was deleted. "
+            + "The update writes those of the running slots again. Others must add their own records and VPCs again",
         _ => null,
     };
 }

@@ -6,6 +6,7 @@ using Quorum.Stack;
 using Quorum.Stack.Balancer;
 using Quorum.Stack.Company;
 using Quorum.Stack.Engines;
+using Quorum.Stack.Finding;
 using Quorum.Stack.Graph;
 
 namespace Quorum.Provisioning;
@@ -22,6 +23,9 @@ public sealed class ProvisionStage(
     IClock? clock = null, HttpMessageHandler? handler = null, PlanCheck? check = null, StackKeeping? keep = null)
 {
     public const string Name = "ProvisionInfra";
+
+    /// <summary>The state may need a correction of its key, of its volumes and of its tags.</summary>
+    private const int KindsOfCorrection = 3;
 
     internal Func<StackClients>? Clients { get; init; }
 
@@ -42,7 +46,7 @@ public sealed class ProvisionStage(
     /// <summary>Returns the release that has last updated the stack, as far as Quorum's own record knows.</summary>
     internal Func<CancellationToken, Task<string?>>? RecordedRelease { get; init; }
 
-    private StackAccess Access => new(clock ?? SystemClock.Instance, handler, Clients);
+    private StackAccess Access => new(clock ?? SystemClock.Instance, handler, Clients) { SharesExport = true };
 
     /// <exception cref="StageException">A guard stopped the plan, or provisioning failed.</exception>
     public async Task<ProvisionResult> RunAsync(QuorumSettings settings, IProgress<StageProgress> progress, CancellationToken cancellation)
@@ -114,11 +118,9 @@ public sealed class ProvisionStage(
         async Task<StackPlan> GuardedPlanAsync()
         {
             var previewed = await preview.RunAsync(settings.Provision.Refresh, cancellation);
-            if (await SuccessorsAsync(stack, previewed, cancellation) is [_, ..] successors)
+            for (var round = 0; round < KindsOfCorrection && await CorrectStateAsync(stack, previewed, cancellation); round++)
             {
-                await stack.MendAsync(new() { Adopted = successors }, cancellation, staysOnRecord: true);
-                await stack.RefreshAsync(cancellation);
-                successors.ForEach(stack.Log.TellAdopted);
+                preview = new(stack.Engine, stack.State.Graph, AmiLock.Pinned(settings), progress);
                 previewed = await preview.RunAsync(settings.Provision.Refresh, cancellation);
             }
 
@@ -137,6 +139,7 @@ public sealed class ProvisionStage(
         using var stack = await ClusterStack.OpenAsync(Access, settings, writes: false, progress, cancellation);
         var looks = settings.Provision.Refresh;
         var strays = looks ? await new Strays(stack, cancellation).DecideAsync() : [];
+        strays.AddRange(Ownership.UnprovedIn(stack.State, stack.State.Graph, settings.ClusterName));
         foreach (var stray in strays) stack.Log.Tell(stray.Name, "would be adopted", $"if {stray.Id} exists and is this cluster's");
 
         settings = await KeptAsync(stack, cancellation);
@@ -147,6 +150,8 @@ public sealed class ProvisionStage(
         progress.Report(new(settings.Profile, stack.State.Exists ? "planning" : "there is no stack yet"));
         var former = await FormerSubnets.ReadAsync(stack, settings, cancellation);
         var plan = await PreviewOnlyAsync(stack, AmiLock.Pinned(former.Previewed), progress, cancellation);
+        if (looks) await new LostKey(stack, cancellation).RequireNoneAsync(plan);
+
         var successors = looks ? await SuccessorsAsync(stack, plan, cancellation) : [];
         plan = await GuardAsync(stack, plan.Adopting(successors), settings, cancellation);
         plan = former.AddTo(plan);
@@ -201,7 +206,6 @@ public sealed class ProvisionStage(
 
     private async Task RequireFitAsync(ClusterStack stack, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
-        FixedOptions.RequireKeyToStay(stack.State.Graph, stack.Settings.Infra);
         if (Fit is not null) await Fit.RequireAsync(stack.State.Graph, progress, cancellation);
     }
 
@@ -211,6 +215,23 @@ public sealed class ProvisionStage(
 
         var kept = await keep(StackSlots.Of(stack.State.Graph), cancellation);
         return kept with { Provision = stack.Settings.Provision with { Allow = kept.Provision.Allow } };
+    }
+
+    /// <summary>Corrects one thing that the preview shows to be wrong in the state. The key comes first: the volumes name it.</summary>
+    /// <returns>True when the plan is out of date now.</returns>
+    private async Task<bool> CorrectStateAsync(ClusterStack stack, StackPlan plan, CancellationToken cancellation)
+    {
+        var key = await new LostKey(stack, cancellation).FindAsync(plan);
+        var adopted = key is null ? await SuccessorsAsync(stack, plan, cancellation) : [key];
+        if (adopted.Count > 0)
+        {
+            await new SavedRefresh(stack, cancellation).SettleAsync(adopted);
+            return true;
+        }
+
+        var tags = SavedTags.OfOthers(stack.State.Graph, plan, stack.Settings.Infra);
+        if (tags.Count > 0) await stack.MendAsync(new() { ForgottenTags = tags }, cancellation);
+        return tags.Count > 0;
     }
 
     private async Task<List<GraphResource>> SuccessorsAsync(ClusterStack stack, StackPlan plan, CancellationToken cancellation)
@@ -232,10 +253,11 @@ public sealed class ProvisionStage(
         foreach (var loss in losses) stack.Log.Tell("warning", loss);
 
         if (check is not null) await check(plan.Steps, cancellation);
-        new ZoneExchange(settings.Infra, StackZone.In(stack.State.Graph)).RequireRoom();
-        BalancerGuard.Require(plan.Steps, stack.State.Graph, settings.Consent);
-        RequireAllowed(plan, settings);
-        return plan with { Warnings = losses };
+        UpdateGuards.Require(plan, stack.State.Graph, settings);
+        if (Volumes is null || !stack.State.Exists || !settings.Provision.Refresh) return plan with { Warnings = losses };
+
+        var seconds = new SecondVolumes(stack.Clients.Ec2, settings, cancellation);
+        return plan with { Warnings = [.. losses, .. await seconds.CheckAsync(stack.State.Graph)] };
     }
 
     private async Task<bool> WasTakenBackAsync(ClusterStack stack, CancellationToken cancellation)
@@ -244,22 +266,6 @@ public sealed class ProvisionStage(
         if (RecordedRelease is null || StackSlots.ClusterOf(graph) is null) return false;
 
         return !graph.Outputs.TryGetProperty(QuorumRelease.Output, out _) && await RecordedRelease(cancellation) is not null;
-    }
-
-    /// <summary>Asks the guards that need nothing but the plan.</summary>
-    internal static void RequireAllowed(StackPlan plan, QuorumSettings settings)
-    {
-        var destroyed = plan.Steps.Where(step => DriftGuard.Destroys(step.Operation)).Concat(plan.Blocked);
-        var allowed = destroyed.Select(step => step.Name).Where(settings.Consent.Allows).ToList();
-        FixedOptions.RequirePathToStay(plan.Steps);
-        DriftGuard.Require(plan.Steps, allowed);
-        if (settings.Provision.AsDeployRole) DriftGuard.RequireNothingByHand(plan.Steps, settings.Profile);
-
-        var unnamed = plan.Blocked.Select(step => step.Name).Except(allowed).ToList();
-        if (unnamed.Count > 0)
-            throw new StageException(
-                $"The plan was stopped before anything changed. It would destroy what is protected: {Words.List(unnamed)}.",
-                $"if you mean it: {settings.Consent.Allowing(unnamed)}");
     }
 
     private async Task<EmbeddedAccount.Report?> LocalReportAsync(QuorumSettings settings, CancellationToken cancellation)

@@ -18,6 +18,8 @@ internal delegate Task<bool> WholeWithout(IReadOnlyCollection<string> slots, Can
 /// </summary>
 internal sealed class SlotVolumes(Func<IAmazonEC2> ec2, QuorumSettings settings, WholeWithout isWholeWithout)
 {
+    private string Region => $"--region {settings.Region}";
+
     /// <returns>The volumes to adopt in the place of new ones, each with its id.</returns>
     /// <exception cref="StageException">A person must decide about some. All are named.</exception>
     public async Task<List<GraphResource>> SuccessorsAsync(StackPlan plan, CancellationToken cancellation)
@@ -38,17 +40,37 @@ internal sealed class SlotVolumes(Func<IAmazonEC2> ec2, QuorumSettings settings,
         return candidates.ConvertAll(candidate => candidate.Wanted with { Id = candidate.Volumes[0].VolumeId });
     }
 
-    private static void RequireOneThatFits(List<Candidate> candidates)
+    private void RequireOneThatFits(List<Candidate> candidates)
     {
-        var misfits = candidates
-            .Where(each => each.Misfit is not null)
-            .Select(each => $"{Environment.NewLine}  {each.Slot}: {each.Misfit}");
-        if (!misfits.Any()) return;
+        var misfits = candidates.FindAll(each => each.Misfit is not null);
+        if (misfits.Count == 0) return;
 
+        var lines = misfits.Select(each => $"{Environment.NewLine}  {each.Slot}: {each.Misfit}");
         throw new StageException(
-            $"No volume was made. The stack lacks a slot's volume, and cannot adopt what the account has:{string.Concat(misfits)}",
-            $"take the tag from each volume that the slot must not use: aws ec2 delete-tags --tags Key={SlotTag} --resources VOLUME\n"
-                + $"then {Advice.Again}");
+            $"No volume was made. The stack lacks a slot's volume, and cannot adopt what the account has:{string.Concat(lines)}",
+            $"{string.Join('\n', misfits.SelectMany(StepsFor))}\nthen {Advice.Again}\nsee also {Advice.Docs("stack")}");
+    }
+
+    private IEnumerable<string> StepsFor(Candidate misfit)
+    {
+        if (misfit.Volumes is not [var volume])
+        {
+            yield return $"remove the tag from each volume that {misfit.Slot} must not use: {SecondVolumes.Untag("VOLUME", settings)}";
+            yield break;
+        }
+
+        // A node may have written to an attached volume since it was restored.
+        var snapshot = volume.IsAttached() ? null : misfit.Snapshot;
+        if (snapshot is null)
+            yield return $"save its data, and wait for the SNAPSHOT: aws ec2 create-snapshot --volume-id {volume.VolumeId} {Region}";
+
+        var wanted = misfit.Wanted;
+        var key = wanted.Text("kmsKeyId") is ['a', 'r', 'n', ..] arn ? $" --kms-key-id {arn}" : "";
+        var tags = ((string[])["Name", ClusterTag, SlotTag]).Select(tag => $"{{Key={tag},Value={wanted.Tag(tag)}}}");
+        yield return $"restore the volume of {misfit.Slot} again: aws ec2 create-volume --snapshot-id {snapshot ?? "SNAPSHOT"} "
+            + $"--availability-zone {wanted.Text("availabilityZone")} --encrypted{key} --volume-type gp3 "
+            + $"--tag-specifications 'ResourceType=volume,Tags=[{string.Join(',', tags)}]' {Region}";
+        yield return $"only then untag the wrong one, or the slot gets an empty volume: {SecondVolumes.Untag(volume.VolumeId, settings)}";
     }
 
     /// <summary>Such a node has its former id, so the cluster trusts its copies where it has no others.</summary>

@@ -45,7 +45,7 @@ internal sealed class StackLog(IProgress<StageProgress> progress)
     /// <param name="tense">Either "will" or "would".</param>
     public void TellPlan(StackPlan plan, string tense)
     {
-        var byVerb = plan.Steps.GroupBy(step => VerbOf(step, plan)).Where(steps => steps.Key is not null);
+        var byVerb = StackPlan.OnceEach(plan.Steps).GroupBy(step => VerbOf(step, plan)).Where(steps => steps.Key is not null);
         foreach (var steps in byVerb.OrderBy(steps => steps.Key is Create or Update).ThenBy(steps => steps.Key, StringComparer.Ordinal))
         {
             var kinds = steps.GroupBy(step => KindOf(step.Type), step => step.Name).OrderBy(kind => kind.Key, StringComparer.Ordinal);
@@ -56,13 +56,11 @@ internal sealed class StackLog(IProgress<StageProgress> progress)
         }
     }
 
-    /// <returns>Null for the second and third step of a replacement, and for what is nothing in the account.</returns>
+    /// <returns>Null for what is nothing in the account.</returns>
     private string? VerbOf(PlannedStep step, StackPlan plan) => step.Operation switch
     {
         _ when step.Type.Split(':')[0] is "pulumi" or "quorum" => null,
-        OperationType.CreateReplacement => null,
         OperationType.Import => "adopt",
-        OperationType.DeleteReplaced => plan.Steps.Contains(step with { Operation = OperationType.Replace }) ? null : "delete",
         OperationType.Create when Gone.ContainsKey(step.Urn) => "make again",
         OperationType.Create or OperationType.Update when _restores => "restore",
         OperationType.Update when plan.Drifted.Contains(step.Urn) => "repair",

@@ -64,10 +64,8 @@ internal static class StackWords
         _ => $"{operation}ed",
     };
 
-    // A replacement has three steps, and counts once.
     private static IEnumerable<(string Operation, string Number)> Counts(StackPlan plan) =>
-        from count in plan.Steps.CountBy(step => step.Operation)
-        where count.Key is not (OperationType.CreateReplacement or OperationType.DeleteReplaced)
+        from count in StackPlan.OnceEach(plan.Steps).CountBy(step => step.Operation)
         orderby count.Key
         select ($"{count.Key}".ToLowerInvariant(), $"{count.Value}");
 

@@ -19,26 +19,10 @@ internal sealed class Strays(ClusterStack stack, CancellationToken cancellation)
     public Task<List<GraphResource>> DecideAsync() =>
         new Adoption(_lookup.FindAsync, stack.Settings.Consent.Allows).DecideAsync(stack.State);
 
-    /// <summary>Adopts or drops each pending create.</summary>
-    /// <returns>The resources whose names somebody else has taken.</returns>
-    public async Task<List<GraphResource>> SettlePendingAsync()
-    {
-        var adopted = await DecideAsync();
-
-        // Only a refresh shows whose a name is. Until then its create stays pending, so that the run after a killed one looks again.
-        var onTrial = stack.State.PendingCreates.Where(Ownership.NeedsProof).ToList();
-        await stack.MendAsync(new() { Adopted = adopted, Pending = onTrial }, cancellation, staysOnRecord: true);
-        await stack.RefreshAsync(cancellation);
-
-        var ownership = new Ownership(stack.State.Graph, Cluster);
-        var foreign = onTrial.FindAll(each => stack.State.AsFound(each.Urn) is { } found && !ownership.IsProved(each, found));
-        if (onTrial.Count > 0) await stack.MendAsync(new() { Forgotten = foreign.ConvertAll(each => each.Urn) }, cancellation);
-
-        foreach (var resource in adopted.Where(each => stack.State.Graph.ByUrn(each.Urn) is not null)) stack.Log.TellAdopted(resource);
-        return foreign;
-    }
-
-    /// <summary>Looks for what a failed update may have made after all. A provider that repeats a create meets its own resource.</summary>
+    /// <summary>
+    /// Looks for what a failed update may have made after all, because a provider that repeats a create meets its own resource.
+    /// What it may have deleted is noted for the next run.
+    /// </summary>
     /// <returns>True when something was adopted, so that the update can go on.</returns>
     /// <exception cref="StackException">Something is in the way that cannot be adopted.</exception>
     public async Task<bool> AdoptAfterAsync(StackException failure)
@@ -49,13 +33,15 @@ internal sealed class Strays(ClusterStack stack, CancellationToken cancellation)
             if (await MayExistAsync(create)) doubtful.Add(create);
         }
 
-        if (doubtful.Count == 0) return false;
+        if (doubtful.Count + failure.FailedDeletes.Count == 0) return false;
 
         List<GraphResource> foreign;
         try
         {
-            await stack.MendAsync(new() { Pending = doubtful }, cancellation, staysOnRecord: true);
-            foreign = await SettlePendingAsync();
+            await stack.NoteForRepairAsync(doubtful, failure.FailedDeletes, cancellation);
+            if (doubtful.Count == 0) return false;
+
+            foreign = await new SavedRefresh(stack, cancellation).SettleAsync(await DecideAsync());
         }
         catch (StageException next)
         {

@@ -63,7 +63,7 @@ internal sealed class Teardown(ClusterStack stack, IReadOnlyCollection<string> n
 
         // A fresh clone has no configuration, and before 3.249 Pulumi destroys nothing without it.
         await stack.Engine.ConfigureAsync(AmiLock.Pinned(Settings), cancellation);
-        if (Settings.Provision.Refresh) await stack.RefreshAsync(cancellation);
+        if (Settings.Provision.Refresh && plan.Deleted.Count > 0) await new SavedRefresh(stack, cancellation).OfEverythingAsync();
     }
 
     /// <summary>
@@ -84,7 +84,7 @@ internal sealed class Teardown(ClusterStack stack, IReadOnlyCollection<string> n
 
         await stack.UnprotectAsync(deleted.Where(resource => resource.Protect).Select(resource => resource.Urn), cancellation);
         var plan = announced with { Kept = kept.ConvertAll(resource => resource.Urn) };
-        if (deleted.Count > 0) await stack.WriteAsync(() => stack.Engine.DestroyAsync(plan.Kept, cancellation), cancellation);
+        if (deleted.Count > 0) await DestroyAsync(plan.Kept, cancellation);
         if (kept.Count == 0) await stack.ForgetHomeAsync();
 
         var outcome = StageOutcome.Changed(
@@ -93,6 +93,20 @@ internal sealed class Teardown(ClusterStack stack, IReadOnlyCollection<string> n
             ("deleted", $"{deleted.Count}"),
             ("kept", Words.List(plan.KeptNames)));
         return deleted.Count > 0 || hasSecured ? outcome : outcome with { Result = StageResult.Unchanged };
+    }
+
+    private async Task DestroyAsync(IReadOnlyList<string> kept, CancellationToken cancellation)
+    {
+        try
+        {
+            await stack.WriteAsync(() => stack.Engine.DestroyAsync(kept, cancellation), cancellation);
+        }
+        catch (StackException failure) when (failure.FailedDeletes.Count > 0)
+        {
+            // The failure itself matters more than this note.
+            await stack.NoteForRepairAsync([], failure.FailedDeletes, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            throw;
+        }
     }
 
     /// <summary>An earlier Destroy may have named what stays now, and may have got as far as to open it.</summary>

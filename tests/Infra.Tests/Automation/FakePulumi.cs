@@ -21,7 +21,8 @@ internal sealed class FakePulumi : IDisposable
         Answer("output", "echo '{}'");
         Answer("export", "cat \"$here/state.json\"");
         State = """{"version":3,"deployment":{}}""";
-        Answer("import", "cp \"$4\" \"$here/state.json\"");
+        // An import discards the pending operations. Under another name, nothing reads them.
+        Answer("import", """sed 's/"pending_operations"/"discarded"/' "$4" >"$here/state.json" """);
         Answer("history", "echo '[]'");
         Plan("""{"same":3}""");
         var script = Path.Combine(Root, "pulumi");

@@ -2,6 +2,7 @@ using System.Runtime.Versioning;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Quorum.Foundation;
+using Quorum.Infra.Components;
 using Quorum.Provisioning;
 using Quorum.Stack;
 using Quorum.Stack.Engines;
@@ -122,6 +123,73 @@ public sealed class RecordedAnswerTests : PulumiTest
         Assert.Empty(state.Pending);
         Assert.Equal(owner == Recorded.Cluster ? "quorum-staging-smoke" : null, state.Graph.Named("smoke-document")?.Id);
         Assert.Matches(owner == Recorded.Cluster ? "^$" : "(?s)DocumentAlreadyExists.*It is not adopted", failure?.Message ?? "");
+    }
+
+    [Fact]
+    public async Task Preview_AfterARefreshThatOnlyFillsInValues_FindsNoDrift()
+    {
+        pulumi.Answer("preview", pulumi.Replay(10));
+        Assert.Empty((await Stage.PlanAsync(Settings, Progress, default)).Drifted);
+    }
+
+    [Theory]
+    [InlineData("null", "[]", "would update")]
+    [InlineData("""[{"a":1}]""", """[{"a":1,"b":{}}]""", "would update")]
+    [InlineData("""["topic"]""", "[]", "would repair")]
+    public async Task Update_AfterARefresh_IsARepairOnlyIfAValueDiffers(string before, string after, string said)
+    {
+        const string type = "aws:cloudwatch/metricAlarm:MetricAlarm";
+        var metadata = new { op = "refresh", urn = FakePulumi.Urn(type, "red"), type, old = With(before), @new = With(after) };
+        var refresh = JsonSerializer.Serialize(new { resOutputsEvent = new { metadata } });
+        pulumi.Answer("preview", $"echo '{refresh}' >>\"$log\"\n{FakePulumi.Events("{}", $"update {type} red")}");
+
+        await PreviewAsync();
+
+        Assert.Contains(progress, told => told.Item == said);
+
+        static object With(string value)
+        {
+            var values = new { okActions = JsonNode.Parse(value) };
+            return new { custom = true, inputs = values, outputs = values };
+        }
+    }
+
+    [Fact]
+    public async Task Preview_OfAReplacement_CountsItOnce()
+    {
+        const string type = "aws:ec2/eip:Eip";
+        pulumi.Plan("{}", $"create-replacement {type} a", $"replace {type} a", $"delete-replaced {type} a", $"delete-replaced {type} b");
+
+        Assert.Equal(["replace a", "delete b"], (await PreviewAsync()).Select(change => $"{change.Change} {change.Name}"));
+    }
+
+    /// <summary>Release 1.3.0 imported a role, and then its refresh failed, or it was killed before it checked the result.</summary>
+    [Theory]
+    [InlineData(null)]
+    [InlineData("""{"tags":{"team":"films"}}""")]
+    public async Task Role_ThatAReleaseImportedWithoutProof_LeavesTheStateBeforeThePreview(string? outputs)
+    {
+        var export = JsonNode.Parse(pulumi.State)!;
+        var role = export["deployment"]!["resources"]!.AsArray().Single(each => $"{each!["urn"]}".EndsWith("::role-task"))!.AsObject();
+        role.Remove("created");
+        role["outputs"] = outputs is null ? null : JsonNode.Parse(outputs);
+        pulumi.State = export.ToJsonString();
+
+        await RunAsync();
+
+        Assert.Equal("preview", EngineRuns.Last());
+        Assert.Null(PulumiExport.Read(JsonElement.Parse(pulumi.State)).Graph.Named("role-task"));
+    }
+
+    /// <summary>In a preview, whatever uses an output of a resource that is to be created counts as updated.</summary>
+    [Fact]
+    public async Task LogGroup_ThatIsCreatedAgain_UpdatesNothingThatNeedsAnAdministrator()
+    {
+        var graph = await (Configs.Given with { Kibana = true }).GraphAsync();
+
+        var users = graph.Resources.Where(resource => resource.Dependencies.Contains(graph.Named("logs")!.Urn));
+
+        Assert.Empty(users.Select(resource => resource.Type).Intersect(ProvisioningRights.ByHand));
     }
 
     /// <summary>A release that ran after a kill made the volume again, and left it pending.</summary>

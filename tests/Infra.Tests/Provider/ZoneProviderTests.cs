@@ -65,7 +65,8 @@ public sealed class ZoneProviderTests
     {
         var keys = new BasicAWSCredentials("moto", "moto");
         using var ec2 = new AmazonEC2Client(keys, new AmazonEC2Config { ServiceURL = account.Url });
-        var client = new BalancerClient(account.Signed, ec2, TestContext.Current.CancellationToken);
+        var client = new BalancerClient(
+            account.Signed, service => Task.FromResult(account.Signed(service)), ec2, TestContext.Current.CancellationToken);
 
         var found = await client.FindAsync($"{account.Applied("balancer")["name"]}");
         Assert.Equal("us-east-1c", found!.Zones[subnet]);

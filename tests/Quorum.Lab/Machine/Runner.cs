@@ -27,7 +27,7 @@ internal sealed class Runner(int? diesAt = null, bool isWritten = false)
 
     public Action? BeforeEachWrite { get; init; }
 
-    /// <summary>The name of a write. The first such write still arrives, and the runner dies.</summary>
+    /// <summary>The name of a write or of its resource. The first such write still arrives, and the runner dies.</summary>
     public string? DiesAfter { get; init; }
 
     /// <summary>How long a write is on its way, so that other clients meet the state before it.</summary>
@@ -47,7 +47,7 @@ internal sealed class Runner(int? diesAt = null, bool isWritten = false)
     {
         BeforeEachWrite?.Invoke();
         Writes.Add(write);
-        if (write.Name == DiesAfter) Kill();
+        if (DiesAfter is not null && (write.Name == DiesAfter || write.Resource == DiesAfter)) Kill();
         if (Writes.Count - 1 != diesAt) return true;
 
         Kill();

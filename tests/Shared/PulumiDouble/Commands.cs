@@ -11,7 +11,12 @@ using Quorum.Stack.Engines;
 
 namespace Quorum.PulumiDouble;
 
-internal sealed class CliException(string message) : Exception(message);
+internal sealed class CliException(string message, int exitCode = 1) : Exception(message)
+{
+    public const int StackNotFound = 6;
+
+    public int ExitCode => exitCode;
+}
 
 /// <summary>
 /// The Pulumi CLI as the pipeline uses it, for an embedded AWS: the program of <c>infra/</c> in the current folder, its state in a bucket.
@@ -33,6 +38,8 @@ internal sealed class Commands(string buckets, LocalAccessKey administrator, str
 
     private EmbeddedBackend Backend => new(Settings, SystemClock.Instance);
 
+    private List<string>? Targets => args.Contains("--target") ? [.. All("--target").Except([RootUrn])] : null;
+
     public Task RunAsync() => args switch
     {
         ["version", ..] => SayAsync($"v{CliVersion}"),
@@ -42,7 +49,7 @@ internal sealed class Commands(string buckets, LocalAccessKey administrator, str
         ["config", "set-all", ..] => SetAsync(),
         ["preview", ..] => EngineAsync(writes: false, PreviewAsync),
         ["up", ..] => UpdateAsync(engine => engine.ApplyAsync(args.Contains("--refresh"), default)),
-        ["refresh", ..] => UpdateAsync(engine => engine.RefreshAsync(default)),
+        ["refresh", ..] => UpdateAsync(engine => engine.RefreshAsync(Targets, default)),
         ["cancel", ..] => state.DeleteLocksAsync(Stack),
         ["destroy", ..] when args.Contains("--exclude") && CliVersion.Minor < 158 => throw new CliException("unknown flag: --exclude"),
         ["destroy", ..] when file.Config.Count == 0 && CliVersion.Minor < 249 =>
@@ -52,7 +59,7 @@ internal sealed class Commands(string buckets, LocalAccessKey administrator, str
         ["stack", "import", ..] => UpdateAsync(ImportAsync),
         ["stack", "output", ..] => PrintAsync(stack => stack.Graph.Outputs),
         ["stack", "export", ..] => PrintAsync(ExportOf),
-        ["stack", "history", ..] => SayAsync("[]"),
+        ["stack", "history", ..] => HistoryAsync(),
         _ => throw new CliException($"the test double of pulumi does not know: {string.Join(' ', args)}"),
     };
 
@@ -68,8 +75,15 @@ internal sealed class Commands(string buckets, LocalAccessKey administrator, str
         var provider = Option(args, "--secrets-provider") ?? "";
         await StateBucket.UseKeyAsync(provider, "kms:Encrypt");
         file.SetProvider(provider);
-        await state.WriteAsync(Stack, new JsonObject { ["secretsProvider"] = provider });
+        await state.CreateAsync(Stack, new JsonObject { ["secretsProvider"] = provider });
         await Backend.SaveAsync(StackState.Missing);
+    }
+
+    private async Task HistoryAsync()
+    {
+        var checkpoint = await state.ReadAsync(Stack);
+        if (args.Contains("--show-secrets")) await UnlockSecretsAsync(checkpoint);
+        await SayAsync("[]");
     }
 
     private async Task SetAsync()
@@ -92,6 +106,7 @@ internal sealed class Commands(string buckets, LocalAccessKey administrator, str
         {
             foreach (var create in refused.FailedCreates)
                 Tell(new { resOpFailedEvent = new { metadata = new { op = "create", create.Urn, create.Type, @new = StateOf(create) } } });
+            foreach (var urn in refused.FailedDeletes) Tell(new { resOpFailedEvent = new { metadata = new { op = "delete", urn } } });
 
             TellError(refused.Urn, refused.Reason);
             throw new CliException("update failed");
@@ -108,8 +123,13 @@ internal sealed class Commands(string buckets, LocalAccessKey administrator, str
         foreach (var step in plan.Steps)
         {
             var wanted = plan.Creates.Where(create => create.Urn == step.Urn).Select(StateOf).FirstOrDefault();
-            var metadata = new { op = $"{step.Operation}".ToLowerInvariant(), step.Urn, step.Type, old = present, @new = wanted };
-            Tell(new { resourcePreEvent = new { metadata } });
+            var tags = plan.PresentTags.Where(key => !plan.RemovedTags.Contains((step.Urn, key))).ToDictionary(key => key, _ => "");
+            wanted ??= new { inputs = new { tags }, outputs = new { } };
+
+            var operation = $"{step.Operation}".ToLowerInvariant();
+            string[] parts = operation == "replace" ? ["create-replacement", operation, "delete-replaced"] : [operation];
+            foreach (var op in parts)
+                Tell(new { resourcePreEvent = new { metadata = new { op, step.Urn, step.Type, old = present, @new = wanted } } });
         }
 
         var (old, @new) = (StateWith(new { differ = false }), StateWith(new { differ = plan.ChangesState }));
@@ -139,7 +159,16 @@ internal sealed class Commands(string buckets, LocalAccessKey administrator, str
     private Task ImportAsync(EmbeddedEngine _)
     {
         var (graph, pending) = PulumiExport.Read(JsonElement.Parse(File.ReadAllText(Option(args, "--file")!)));
-        return Backend.SaveAsync(new(graph with { Resources = [.. graph.Resources.Where(each => each.Urn != RootUrn)] }, pending));
+        var earlier = new HashSet<string>();
+        foreach (var resource in graph.Resources)
+        {
+            if (!resource.Urn.StartsWith($"urn:pulumi:{Stack}::")) throw new CliException($"{resource.Urn} is from a different stack");
+            if (resource.Dependencies.Except(earlier).Any()) throw new CliException($"{resource.Urn} needs a missing or later resource");
+            if (!earlier.Add(resource.Urn)) throw new CliException($"duplicate resource {resource.Urn}");
+        }
+
+        foreach (var each in pending) Console.Error.WriteLine($"warning: removing pending operation on {each.Resource.Urn}");
+        return Backend.SaveAsync(new(graph with { Resources = [.. graph.Resources.Where(each => each.Urn != RootUrn)] }, Pending: []));
     }
 
     private async Task PrintAsync(Func<StackState, object> part)
@@ -153,17 +182,20 @@ internal sealed class Commands(string buckets, LocalAccessKey administrator, str
 
     private object ExportOf(StackState stack)
     {
-        var known = stack.Graph.Resources.Select(each => new
+        // The engine keeps each resource after those that it needs, and drops references to what is gone.
+        var ordered = ResourceOrder.Of(stack.Graph).ToList();
+        var known = ordered.Select((each, place) => new
         {
             each.Type,
             each.Urn,
             each.Parent,
             each.Custom,
             each.Id,
-            each.Dependencies,
+            dependencies = each.Dependencies.Intersect(ordered.Take(place).Select(earlier => earlier.Urn)),
             each.Protect,
             each.Inputs,
             outputs = each.Inputs,
+            created = each.IsAdopted ? null : "2026-01-01T00:00:00Z",
         });
         object[] resources = [new { urn = RootUrn, type = PulumiExport.RootType, stack.Graph.Outputs }, .. known];
         var pending = stack.Pending.Select(each => new { type = each.Kind, resource = each.Resource with { Id = null } });

@@ -10,5 +10,5 @@ try
 catch (CliException failed)
 {
     Console.Error.WriteLine($"error: {failed.Message}");
-    return 255;
+    return failed.ExitCode;
 }

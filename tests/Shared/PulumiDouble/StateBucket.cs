@@ -30,8 +30,12 @@ internal sealed class StateBucket(string buckets, string? url)
         await ObjectAsync("s3:GetObject", Checkpoint(stack));
         return File.Exists(PathOf(Checkpoint(stack)))
             ? (JsonObject)JsonNode.Parse(await File.ReadAllTextAsync(PathOf(Checkpoint(stack))))!
-            : throw new CliException($"no stack named '{stack}' found");
+            : throw new CliException($"no stack named '{stack}' found", CliException.StackNotFound);
     }
+
+    public Task CreateAsync(string stack, JsonObject checkpoint) => LockedAsync(stack, () => File.Exists(PathOf(Checkpoint(stack)))
+        ? throw new CliException($"stack '{stack}' already exists")
+        : WriteAsync(stack, checkpoint));
 
     public async Task WriteAsync(string stack, JsonObject checkpoint)
     {
@@ -45,7 +49,7 @@ internal sealed class StateBucket(string buckets, string? url)
     /// <summary>Holds the stack's lock while the command runs. A process that is killed leaves it behind.</summary>
     public async Task LockedAsync(string stack, Func<Task> command)
     {
-        await ReadAsync(stack);
+        await OpenAsync();
         if (Locks(stack) is { Length: > 0 } held)
             throw new CliException(
                 $"the stack is currently locked by {held.Length} lock(s)."

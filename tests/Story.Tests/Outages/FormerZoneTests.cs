@@ -107,6 +107,27 @@ public sealed class FormerZoneTests : CompanyStory
     }
 
     [Theory]
+    [FromNothing]
+    [InlineData("a,b,c", true)]
+    [InlineData("a,b,d", false)]
+    public async Task PlanSince_OfAnotherSubnet_GuardsTheBalancerUnlessTheZoneChanges(string zones, bool isReplaced)
+    {
+        const string id = "subnet-0123456789abcdef";
+        Set("loadBalancer", "true");
+        Set("vpcId", "vpc-0123456789abcdef0");
+        Set("subnetIds", $"{id}a,{id}b,{id}c");
+        await Lab.MustAsync("Plan");
+        File.Copy(Path.Combine(Lab.Settings.ArtifactsFolder, "plan.json"), Lab.At("base.json"));
+        Set("zoneLetters", zones);
+        Set("subnetIds", $"{id}a,{id}b,{id}d");
+
+        var run = await Lab.RunAsync("Plan --since base.json");
+
+        Assert.Equal(isReplaced, run.Output.Contains("It would replace the load balancer"));
+        await Lab.MustAsync($"Plan --since base.json --allow {(isReplaced ? "balancer" : "es-c1-data")}");
+    }
+
+    [Theory]
     [InlineData(false)]
     [InlineData(true)]
     public async Task Balancer_ThatTheProviderWouldReplace_NeedsConsentAndNoEndpointService(bool isShared)
@@ -141,6 +162,7 @@ public sealed class FormerZoneTests : CompanyStory
         Assert.Equal(NewSubnets, kibana.Service!.NetworkConfiguration.AwsvpcConfiguration.Subnets);
         Assert.False(kibana.HasFormerTasks);
         Assert.Null(kibana.Trouble);
+        Assert.Matches("administrator.*policy-deploy-kibana|policy-deploy-kibana.*administrator", planned.Output);
         Assert.Contains("start a task in the new subnets", planned.Output);
         Assert.DoesNotContain("in the new subnets", (await Lab.MustAsync("Plan")).Output);
     }

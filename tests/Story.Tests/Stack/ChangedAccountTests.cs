@@ -1,5 +1,8 @@
 using System.Text.Json.Nodes;
 using Quorum.LocalCloud.Apply;
+using Quorum.LocalCloud.Ec2;
+using Quorum.LocalCloud.Resources;
+using Quorum.Testing.Machine;
 using Quorum.Stories.Stack.Company;
 
 namespace Quorum.Stories.Stack;
@@ -7,6 +10,8 @@ namespace Quorum.Stories.Stack;
 /// <summary>What has happened in the account of a running cluster, without the stack's knowledge.</summary>
 public sealed class ChangedAccountTests : CompanyStory
 {
+    private Inventory Inventory => Lab.World.Get<Inventory>();
+
     [Fact]
     public async Task Volume_RestoredWhileTheOthersHaveEveryShard_IsAdoptedUnasked()
     {
@@ -30,6 +35,90 @@ public sealed class ChangedAccountTests : CompanyStory
         Assert.Contains($"es-a1: {both} have its tags", run.Output);
         Assert.Contains($"es-b1: {elsewhere} is in {Lab.Settings.Region}c", run.Output);
         Assert.DoesNotContain(Account.Graph.Resources, resource => resource.Name == "es-b1-data");
+    }
+
+    [Theory]
+    [InlineData("c", true)]
+    [InlineData("a", false)]
+    public async Task Volume_RestoredInTheWrongZoneOrUnencrypted_GetsTheCommandThatRestoresIt(string zone, bool isEncrypted)
+    {
+        var volume = new VolumeByHand(Lab, "es-a1");
+        volume.Copy(Lab.Settings.Region + zone);
+        Inventory.Volumes[^1] = Inventory.Volumes[^1] with { Encrypted = isEncrypted, Origin = new("snap-1", Lab.Clock.Now) };
+        volume.Delete();
+
+        var run = await Lab.RunAsync("ProvisionInfra");
+
+        Assert.Contains($"aws ec2 create-volume --snapshot-id snap-1 --availability-zone {Lab.Settings.Region}a --encrypted", run.Output);
+        Assert.Contains("{Key=quorum:cluster,Value=quorum-test},{Key=quorum:slot,Value=es-a1}", run.Output);
+    }
+
+    [Fact]
+    public async Task SecondVolume_WhileOursIsAttached_IsNamedAndStopsOnlyThatSlotsNewInstance()
+    {
+        var second = new VolumeByHand(Lab, "es-a1").Copy();
+        Inventory.Volumes[^1] = Inventory.Volumes[^1] with { SizeGiB = 500 };
+        var tasks = await Lab.TasksAsync();
+        var warning = $"{second} also has the tags of es-a1";
+
+        foreach (var command in (string[])["Plan", "ProvisionInfra"]) Assert.Contains(warning, await InTheWorkflowAsync(command));
+
+        const string replace = "RefreshInstances --slot-to-refresh es-a1";
+        foreach (var command in (string[])[$"{replace} --dry-run", replace])
+        {
+            var refused = await Lab.RunAsync(command);
+            Assert.True(!refused.Succeeded && refused.Output.Contains(warning), refused.Output);
+        }
+
+        Assert.Equal(tasks, await Lab.TasksAsync());
+        await Lab.MustAsync("RefreshInstances --slot-to-refresh es-b1");
+        Lab.ConfigureRecovery("70mb");
+        await InTheWorkflowAsync("Deploy");
+        Inventory.Volumes.Single(volume => volume.Id == second).Tags.Remove("quorum:slot");
+        await Lab.MustAsync(replace);
+    }
+
+    [Fact]
+    public async Task SecondVolume_WhileNeitherIsAttached_StopsTheUpdate()
+    {
+        var second = new VolumeByHand(Lab, "es-a1").Copy();
+        await Lab.OpenZonesAsync(open: false, "a");
+        Lab.World.Do(() => GroupInstances.Terminate(Lab.World, Inventory, Inventory.InstanceOf("es-a1")!));
+
+        var run = await Lab.RunAsync("ProvisionInfra");
+
+        Assert.False(run.Succeeded);
+        Assert.Contains($"--resources {second}", run.Output);
+    }
+
+    [Fact]
+    public async Task HostedZone_DeletedByHand_StopsARollAndComesBackWithTheSlotsNames()
+    {
+        var tasks = await Lab.TasksAsync();
+        Lab.World.Do(() => Lab.World.Get<Provider>().Remove(InTheAccount("dns-zone")));
+
+        Assert.Contains("the DNS names in quorum-test.internal are lost", (await Lab.MustAsync("Plan")).Output);
+        var refused = await Lab.RunAsync("RefreshInstances --slot-to-refresh es-a1");
+        Assert.Equal(tasks, await Lab.TasksAsync());
+        var run = await Lab.MustAsync(PrintedAdvice.First(refused.Output)!.Commands[0]);
+
+        Assert.Contains("lacked the names of es-a1, es-b1, es-c1", run.Output);
+        Assert.Equal(3, Inventory.NamedSlotsOf(Inventory.Sites[0]).Count());
+        Assert.Contains("nothing to change", await InTheWorkflowAsync("ProvisionInfra"));
+    }
+
+    [Fact]
+    public async Task HostedZone_ThatAnEarlierRunLeftEmpty_GetsTheNamesBeforeANodeStops()
+    {
+        var zone = InTheAccount("dns-zone");
+        Lab.World.Do(() => Lab.World.Get<Provider>().Remove(zone));
+        Lab.World.Do(() => Lab.World.Get<Provider>().Put(zone));
+        var runner = new Runner();
+
+        await runner.RunAsync(() => InTheWorkflowAsync("RefreshInstances --slot-to-refresh es-a1"));
+
+        Assert.Contains(runner.Writes.TakeWhile(write => !write.StopsANode), write => write.Name.Contains("rrset"));
+        Assert.Equal(3, Inventory.NamedSlotsOf(Inventory.Sites[0]).Count());
     }
 
     [Fact]

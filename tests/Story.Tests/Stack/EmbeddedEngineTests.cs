@@ -25,11 +25,11 @@ public sealed class EmbeddedEngineTests : Story
         var state = StackState.Missing;
 
         await StepAsync(1, () => new Runner(diesAt: 5, isWritten: true).RunAsync(() => engine.ApplyAsync(false, default)));
-        await StepAsync(2, () => engine.RefreshAsync(default));
+        await StepAsync(2, () => engine.RefreshAsync(null, default));
         await StepAsync(3, engine.UnlockAsync);
-        await StepAsync(4, () => engine.RefreshAsync(default));
+        await StepAsync(4, () => engine.RefreshAsync(null, default));
         await StepAsync(6, () => engine.MendAsync(new() { Adopted = [.. state.PendingCreates] }, default));
-        await StepAsync(7, () => engine.RefreshAsync(default));
+        await StepAsync(7, () => engine.RefreshAsync(null, default));
         await StepAsync(8, () => engine.ApplyAsync(false, default), refusing: "es-b1-group");
         await StepAsync(9, () => engine.ApplyAsync(false, default));
         await StepAsync(10, async () => Assert.True((await engine.PreviewAsync(true, default)).IsEmpty));

@@ -2,8 +2,11 @@ using System.Net.Http.Json;
 using System.Runtime.Versioning;
 using System.Text.Json.Nodes;
 using Quorum.Aws;
+using Quorum.Infra;
 using Quorum.LocalCloud.Apply;
 using Quorum.LocalCloud.Resources;
+using Quorum.Roll;
+using Quorum.Testing.Machine;
 using static Quorum.Stories.Stack.StackChange;
 
 namespace Quorum.Stories.Stack;
@@ -68,13 +71,89 @@ public abstract class StackDays : Story
     {
         using var engine = await BeginAsync();
         await Lab.MustAsync(Provision);
-        var volume = (await ResourcesAsync()).Single(resource => $"{resource["Name"]}" == "es-a1-data");
-        volume["Inputs"]!["size"] = 500;
-        using var http = Client();
-        await http.PostAsJsonAsync("resources/update/it", new { config = new { Lab.Settings.Region }, resources = new[] { volume } });
+        await ChangeByHandAsync("es-a1-data", inputs => inputs["size"] = 500);
 
         await FailsAsync($"{Provision} --dry-run", "es-a1 has 500 GiB");
         await FailsAsync(Provision, "es-a1 has 500 GiB");
+    }
+
+    [Fact]
+    public async Task RuleAndRole_WhoseAnswersAreLost_AreAdoptedInTheSameRun()
+    {
+        using var engine = await BeginAsync();
+        using var http = Client();
+        await http.PutAsync("lost-answers/transport-in", null);
+        await http.PutAsync("lost-answers/role-task", null);
+
+        var run = await Lab.MustAsync(Provision);
+
+        Assert.Contains("transport-in: adopted", run.Output);
+        Assert.Contains("role-task: adopted", run.Output);
+        Assert.Contains("nothing to change", (await Lab.MustAsync(Provision)).Output);
+    }
+
+    [Theory]
+    [InlineData(Provision)]
+    [InlineData(Destroy)]
+    public async Task RoleOfAnotherTeam_AfterAKillAndAFailedRefresh_IsLeftAlone(string third)
+    {
+        using var engine = await BeginAsync();
+        using var http = Client();
+
+        // Without any state, the embedded engine would recover the role by its URN.
+        await Lab.RefusingAsync("role-task", () => FailsAsync(Provision, "LimitExceeded"));
+        var declared = JsonNode.Parse(await GraphExport.ExportAsync(Lab.Settings.Infra, Lab.Profile))!["resources"]!.AsArray();
+        var theirs = declared.Single(resource => $"{resource!["name"]}" == "role-task")!;
+        theirs["inputs"]!["tags"] = new JsonObject { ["team"] = "films" };
+        theirs["inputs"]!.AsObject().Remove("permissionsBoundary");
+        await SendAsync("create", theirs);
+        await KillAfterAsync(engine, "role-task");
+        await http.PutAsync("unreadable/role-task", null);
+        await FailsAsync(Provision, "role-task: ServiceUnavailable");
+        await http.DeleteAsync("unreadable/role-task");
+
+        var run = await Lab.RunAsync(third);
+
+        Assert.Equal($"{theirs["inputs"]}", $"{(await ResourceAsync("role-task"))["Inputs"]}");
+        Assert.Contains(third == Provision ? "It is not adopted" : "resources deleted", run.Output);
+    }
+
+    [Theory]
+    [InlineData(Provision)]
+    [InlineData(Destroy)]
+    public async Task Tag_AddedAfterAFailedUpdate_Stays(string next)
+    {
+        using var engine = await BeginAsync();
+        await Lab.RefusingAsync("es-c1-data", () => FailsAsync(Provision, "LimitExceeded"));
+        await ChangeByHandAsync("es-a1-data", inputs => inputs["tags"]!["Backup"] = "daily");
+
+        await Lab.MustAsync(next);
+        await Lab.MustAsync(Provision);
+
+        Assert.Equal("daily", $"{(await ResourceAsync("es-a1-data"))["Inputs"]!["tags"]!["Backup"]}");
+    }
+
+    [Fact]
+    public async Task Key_ScheduledForDeletionAfterAFailedUpdate_IsRescuedAsAdvised()
+    {
+        const string command = $"{Provision} --infra-options kmsKey=own";
+        using var engine = await BeginAsync();
+        await Lab.RefusingAsync("es-c1-data", () => FailsAsync(command, "LimitExceeded"));
+        var enabled = await ResourceAsync("key");
+        await ChangeByHandAsync("key", inputs => inputs[LookupArea.KeyState] = "PendingDeletion");
+
+        await FailsAsync(command, "aws kms cancel-key-deletion");
+        await SendAsync("update", enabled);
+
+        Assert.DoesNotContain("key: adopted", (await Lab.MustAsync(command)).Output);
+        Assert.Distinct(await NamesAsync());
+    }
+
+    /// <summary>Runs ProvisionInfra, and kills it when AWS has got the call for a resource.</summary>
+    private protected virtual async Task KillAfterAsync(IDisposable? engine, string resource)
+    {
+        await new Runner { DiesAfter = resource }.RunAsync(() => Lab.RunAsync(Provision));
+        await Lab.Clock.Delay(RollPolicies.For(Lab.Settings).Lock.Expiry * 2, Lab.Cancellation);
     }
 
     private protected virtual async Task<IDisposable?> BeginAsync()
@@ -91,6 +170,23 @@ public abstract class StackDays : Story
     }
 
     private protected async Task<List<string>> NamesAsync() => [.. (await ResourcesAsync()).Select(each => $"{each["Name"]}").Order()];
+
+    private async Task<JsonNode> ResourceAsync(string name) => Assert.Single(await ResourcesAsync(), each => $"{each["Name"]}" == name);
+
+    private async Task ChangeByHandAsync(string name, Action<JsonNode> change)
+    {
+        var resource = await ResourceAsync(name);
+        change(resource["Inputs"]!);
+        await SendAsync("update", resource);
+    }
+
+    private async Task SendAsync(string verb, JsonNode resource)
+    {
+        using var http = Client();
+        var graph = new { config = new { Lab.Settings.Region }, resources = new[] { resource } };
+        using var answer = await http.PostAsJsonAsync($"resources/{verb}/it", graph);
+        answer.EnsureSuccessStatusCode();
+    }
 
     private async Task<List<JsonNode>> ResourcesAsync()
     {
@@ -212,15 +308,24 @@ public sealed class PulumiDayTests : StackDays
     public async Task Update_KilledTwice_IsFinishedWithEachThingOnce()
     {
         using var aws = (OnAws)(await BeginAsync())!;
-        foreach (var resource in (string[])["bastion-https", "es-a1-data"])
-        {
-            aws.Set("PULUMI_DOUBLE_DIES_AFTER", resource);
-            await FailsAsync(Provision, "could not update the stack");
-        }
+        foreach (var resource in (string[])["bastion-https", "es-a1-data"]) await KillAfterAsync(aws, resource);
 
         Assert.Matches("(?s)removing the lock of a run that died.*es-a1-data: adopted", (await Lab.MustAsync(Provision)).Output);
         Assert.Distinct(await NamesAsync());
         Assert.Contains("nothing to change", (await Lab.MustAsync(Provision)).Output);
+    }
+
+    [Fact]
+    public async Task Plan_OfAStack_ExportsItOnce()
+    {
+        using var aws = (OnAws)(await BeginAsync())!;
+        await Lab.MustAsync(Provision);
+        var earlier = aws.Pulumi.Calls.Count;
+
+        await Lab.RunAsync("Plan");
+
+        Assert.Single(aws.Pulumi.Calls.Skip(earlier), call => call.StartsWith("preview"));
+        Assert.Single(aws.Pulumi.Calls.Skip(earlier), call => call.StartsWith("stack export"));
     }
 
     [Fact]
@@ -247,6 +352,14 @@ public sealed class PulumiDayTests : StackDays
 
         Assert.DoesNotMatch(@"\d to (create|update|delete)", (await Lab.MustAsync(moved)).Output);
         await FailsAsync(Destroy, "has its state in the stack local in s3://state/search,");
+    }
+
+    private protected override async Task KillAfterAsync(IDisposable? engine, string resource)
+    {
+        var aws = (OnAws)engine!;
+        aws.Set("PULUMI_DOUBLE_DIES_AFTER", resource);
+        await FailsAsync(Provision, "could not update the stack");
+        aws.Set("PULUMI_DOUBLE_DIES_AFTER", null);
     }
 
     private protected override async Task<IDisposable?> BeginAsync()

@@ -5,13 +5,14 @@ using Quorum.Models.Kernel;
 using Quorum.Provisioning;
 using Quorum.Stack;
 using Quorum.Stack.Finding;
+using Quorum.Stories.Stacks;
 
 namespace Quorum.Stories.Stack;
 
 /// <summary>Plays <see cref="StackTrial"/>. The seed chooses the sample.</summary>
 public sealed class StackLawTests
 {
-    private const int PointsInASample = 6, FailuresShown = 3;
+    private const int PointsInASample = 6, FailuresShown = 3, PairsOfEachKind = 8;
 
     public static TheoryData<string> Changes => [.. StackChange.All.Select(change => change.Name)];
 
@@ -24,6 +25,15 @@ public sealed class StackLawTests
     [Fact]
     public Task Change_BrokenAtSomeResources_IsFinishedByThePrintedCommand() =>
         PlayAsync(StackChange.All[SampleSeed.Value % (ulong)StackChange.All.Length].Name, PointsInASample);
+
+    [Theory]
+    [MemberData(nameof(Changes))]
+    [Trait(Tier.Name, Tier.Scheduled)]
+    [Trait("Weight", "30")]
+    public Task Change_WithTwoFaults_IsFinishedAndLeavesOthersAlone(string change) => RunPairsAsync(change, PairsOfEachKind);
+
+    [Fact]
+    public Task FirstRun_WithTwoFaults_IsFinishedAndLeavesOthersAlone() => RunPairsAsync("first-run", ofEachKind: 1);
 
     [Theory]
     [InlineData("first-run")]
@@ -46,6 +56,17 @@ public sealed class StackLawTests
         Assert.Contains("too much: the account has nat-a", await FailureAsync("nat-a", DropThePendingCreate));
         Assert.Contains("already exists", await FailureAsync("role-task", DropThePendingCreateAndTheTags));
         Assert.Contains("is locked by", await FailureAsync("vpc", DropTheNote));
+
+        var killed = trial.Points.Single(each => each is { Resource: "role-task", Mishap: Mishap.DeadBefore });
+        var pair = new FaultPair(killed, SecondFault.RefreshFails, IsNameTaken: true);
+        var broken = await Assert.ThrowsAsync<PromiseBrokenException>(() => trial.PlayAsync(pair, DropTheDoubt));
+        Assert.Contains("another team's role-task was changed", broken.Message);
+
+        void DropTheDoubt()
+        {
+            var state = Path.Combine(lab.Copy.LocalFolder, "applied-graph.json");
+            File.WriteAllText(state, File.ReadAllText(state).Replace("\"isAdopted\": true", "\"isAdopted\": false"));
+        }
 
         void DropThePendingCreate() => File.WriteAllLines(journal, File.ReadAllLines(journal)[..^1]);
 
@@ -75,6 +96,9 @@ public sealed class StackLawTests
 
     private static Task PlayAsync(string name, int most) =>
         SampleAsync(name, most, trial => trial.Points, (trial, point) => trial.PlayAsync(point));
+
+    private static Task RunPairsAsync(string name, int ofEachKind) =>
+        SampleAsync(name, int.MaxValue, trial => trial.Pairs(new(SampleSeed.Value), ofEachKind), (trial, pair) => trial.PlayAsync(pair));
 
     private static Task DeleteAsync(string name, int most) =>
         SampleAsync(name, most, trial => trial.Made, (trial, resource) => trial.DeleteByHandAsync(resource));

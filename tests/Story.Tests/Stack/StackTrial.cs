@@ -22,11 +22,13 @@ internal sealed record StackPoint(string Resource, int Place, Mishap Mishap);
 /// The law for one change: whatever fails, dies or gets no answer at a resource, the first printed command finishes it
 /// from another machine. The account and the stack are then as without the mishap.
 /// </summary>
-internal sealed class StackTrial(Lab lab, StackChange change, SavedState start)
+internal sealed partial class StackTrial(Lab lab, StackChange change, SavedState start)
 {
-    private static readonly string[] HoldData = [ResourceTypes.Bucket, ResourceTypes.Key, ResourceTypes.LogGroup, ResourceTypes.Volume];
+    private static readonly string[] HoldData =
+        [ResourceTypes.Bucket, ResourceTypes.Key, ResourceTypes.LogGroup, ResourceTypes.Volume, ResourceTypes.Zone];
 
     private List<string> _end = [];
+    private Dictionary<string, LocalCloud.Apply.GraphResource> _applied = [];
     private SavedState? _done;
 
     public List<StackPoint> Points { get; } = [];
@@ -48,6 +50,7 @@ internal sealed class StackTrial(Lab lab, StackChange change, SavedState start)
         await lab.RestoreAsync(start);
         var runner = new Runner();
         await runner.RunAsync(() => trial.MustAsync(change.Command));
+        trial._applied = trial.Account.Graph.Resources.ToDictionary(resource => resource.Name);
         if (change.Instead is not null) await trial.MustAsync(change.Instead(lab));
 
         trial._end = await trial.FactsAsync();
@@ -68,6 +71,16 @@ internal sealed class StackTrial(Lab lab, StackChange change, SavedState start)
     /// <param name="plantedBug">Spoils what the mishap has left.</param>
     public async Task PlayAsync(StackPoint point, Action? plantedBug = null)
     {
+        var next = await BreakAsync(point);
+        plantedBug?.Invoke();
+
+        await FinishAsync(next);
+        await RequireTheEndAsync();
+    }
+
+    /// <returns>The command that a person runs next, or null when the change is done all the same.</returns>
+    private async Task<string?> BreakAsync(StackPoint point)
+    {
         await lab.RestoreAsync(start);
         var said = await (point.Mishap switch
         {
@@ -76,20 +89,21 @@ internal sealed class StackTrial(Lab lab, StackChange change, SavedState start)
             _ => DieAsync(point),
         });
         RequireClosedBucket();
+        if (change.Instead is null && said is null) return null;
+
+        var next = change.Instead?.Invoke(lab) ?? PrintedAdvice.First(said!)?.Commands[0];
+        Require(next is not null, "no command was printed");
+
+        // The record of what is under way keeps no consent, so the person gives it again.
+        var consent = Regex.Match(change.Command, @" --(confirm|allow) \S+").Value;
+        return next!.Contains(consent) ? next : next + consent;
+    }
+
+    private async Task FinishAsync(string? command)
+    {
         var volumes = lab.World.Get<Inventory>().Volumes.ToDictionary(volume => volume.Slot, volume => volume.Id);
-        plantedBug?.Invoke();
+        if (command is not null) await new Runner().RunAsync(() => MustAsync(command));
 
-        if (change.Instead is not null || said is not null)
-        {
-            var next = change.Instead?.Invoke(lab) ?? PrintedAdvice.First(said!)?.Commands[0];
-            Require(next is not null, "no command was printed");
-
-            // The record of what is under way keeps no consent, so the person gives it again.
-            var consent = Regex.Match(change.Command, @" --(confirm|allow) \S+").Value;
-            await new Runner().RunAsync(() => MustAsync(next!.Contains(consent) ? next : next + consent));
-        }
-
-        await RequireTheEndAsync();
         foreach (var volume in lab.World.Get<Inventory>().Volumes)
             Require(volumes.GetValueOrDefault(volume.Slot, volume.Id) == volume.Id, $"the volume of {volume.Slot} was made anew");
     }

@@ -13,6 +13,8 @@ public class UpdateOptions
 {
     public string? Message { get; set; }
 
+    public List<string> Target { get; set; } = [];
+
     public List<string> Exclude { get; set; } = [];
 
     public Action<EngineEvent>? OnEvent { get; set; }
@@ -136,6 +138,7 @@ public sealed class WorkspaceStack : IDisposable
             .. command,
             .. options is PreviewOptions { Refresh: true } or UpOptions { Refresh: true } ? ["--refresh"] : Array.Empty<string>(),
             .. options.Message is { } message ? ["--message", message] : Array.Empty<string>(),
+            .. options.Target.SelectMany(urn => new[] { "--target", urn }),
             .. options.Exclude.SelectMany(urn => new[] { "--exclude", urn }),
             .. options.Color is { } color ? ["--color", color] : Array.Empty<string>(),
             "--exec-kind", "auto.local", "--stack", Name, "--non-interactive",

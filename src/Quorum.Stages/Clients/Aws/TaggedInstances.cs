@@ -53,6 +53,8 @@ internal static class TaggedInstances
     public static Task<List<Volume>> SlotVolumesAsync(this IAmazonEC2 ec2, string cluster, CancellationToken cancellation) =>
         AwsFailures.Classify("ec2:DescribeVolumes", () => ec2.DataVolumesAsync(cluster, cancellation), cancellation);
 
+    public static bool IsAttached(this Volume volume) => volume.Attachments?.Exists(each => each.State?.Value != "detached") == true;
+
     // A robot may copy an instance's tags to all its volumes.
     private static bool CameWithItsInstance(Volume volume) =>
         volume.Attachments is [{ Device: RootDevice } or { DeleteOnTermination: true, Device: not DataDevice }, ..];

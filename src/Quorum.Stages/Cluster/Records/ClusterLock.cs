@@ -94,6 +94,7 @@ internal sealed class ClusterLock(StageContext context) : IAsyncDisposable
                 $"Waiting for the lock of {holder}. If that run has died, the lock is free within {Durations.Text(policy.Lock.Expiry)}."),
         };
         await taken.TakeAsync(context.Settings.ClusterName, cancellation);
+        context.StackExport.Forget();
 
         var end = new TaskCompletionSource();
         _held = (taken, end, taken.KeepDuringAsync(end.Task));

@@ -115,6 +115,6 @@ public sealed class SlotGuard(StageContext context)
         var found = await context.Aws.Ec2.SlotVolumesAsync(context.Settings.ClusterName, cancellation);
         return found
             .GroupBy(volume => volume.Tags.Value(TaggedInstances.SlotTag)!)
-            .ToDictionary(slot => slot.Key, slot => slot.Max(volume => (int?)volume.Size) ?? 0);
+            .ToDictionary(slot => slot.Key, slot => (int?)slot.MaxBy(volume => (volume.IsAttached(), volume.Size))!.Size ?? 0);
     }
 }

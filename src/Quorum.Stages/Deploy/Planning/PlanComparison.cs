@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Quorum.Clients.Aws;
 using Quorum.Clients.Git;
+using Quorum.Cluster;
 using Quorum.Cluster.Slots;
 using Quorum.Foundation;
 using Quorum.History;
@@ -13,6 +14,7 @@ using Quorum.Rollout;
 using Quorum.Rollout.Reshaping;
 using Quorum.Settings;
 using Quorum.Stack;
+using Quorum.Stack.Balancer;
 using Quorum.Stack.Engines;
 using Quorum.Stack.Graph;
 using Quorum.Status;
@@ -51,7 +53,7 @@ internal sealed class PlanComparison(QuorumSettings settings, PlannedCheckout ch
         var final = FinalSettings();
         var infra = await InfraPlan.MakeAsync(final, cancellation, earlier.Graph.GetRawText());
         infra = await checkout.PricedAsync(infra, "--since asks no account", cancellation);
-        var stack = StackPlan.Between(_before, infra.Graph);
+        var stack = BalancerGuard.WithReplacement(StackPlan.Between(_before, infra.Graph), _before, final.Infra);
 
         var tag = await checkout.Image.TagAsync(cancellation);
         var kept = await checkout.KeepAsync(tag, infra, cancellation);
@@ -135,15 +137,13 @@ internal sealed class PlanComparison(QuorumSettings settings, PlannedCheckout ch
     /// <summary>Asks the guards of ProvisionInfra in its order, so that no flag is advised that would not help.</summary>
     private void RequireSafe(StackPlan stack, QuorumSettings final)
     {
-        FixedOptions.RequireKeyToStay(_before, settings.Infra);
-
         var change = new SlotChange(settings.Infra, VolumeSizes(), DriftGuard.SlotsLosingData(stack.Steps));
         change.RequireNoSmallerVolume();
 
         var voters = PresentSlots.Where(slot => slot.MasterEligible).Select(slot => slot.Name).ToList();
         if (voters.Count > 0) change.RequireQuorum(voters, voters.Count);
 
-        ProvisionStage.RequireAllowed(stack, final);
+        UpdateGuards.Require(stack, _before, final);
     }
 
     private void RequireVersionStep()
@@ -163,6 +163,7 @@ internal sealed class PlanComparison(QuorumSettings settings, PlannedCheckout ch
     private StageException ForAPullRequest(StageException refusal)
     {
         if (!refusal.WayOut.Contains("--allow", StringComparison.Ordinal)) return refusal;
+        if (BalancerGuard.HasStopped(refusal)) return refusal;
 
         var profile = ParameterFile.NameOf(settings.Profile);
         Remedy inTheProfile = $"a pull request gives such names in {profile}: as allow= in InfraOptions, or as AllowVersions";

@@ -11,7 +11,8 @@ namespace Quorum.Stack.Balancer;
 internal sealed record FoundBalancer(string Arn, IReadOnlyDictionary<string, string> Zones);
 
 /// <summary>Reads and sets a load balancer's subnets. <see cref="AwsFailures"/> classifies each failure.</summary>
-internal sealed class BalancerClient(Func<string, HttpClient> signed, IAmazonEC2 ec2, CancellationToken cancellation)
+internal sealed class BalancerClient(
+    Func<string, HttpClient> signed, Func<string, Task<HttpClient>> signedForAChange, IAmazonEC2 ec2, CancellationToken cancellation)
 {
     private const string Service = "elasticloadbalancing", ApiVersion = "2015-12-01";
 
@@ -20,17 +21,19 @@ internal sealed class BalancerClient(Func<string, HttpClient> signed, IAmazonEC2
     /// <returns>Null when the account has no balancer of this name.</returns>
     public async Task<FoundBalancer?> FindAsync(string name)
     {
-        var answer = await CallAsync("DescribeLoadBalancers", [new("Names.member.1", name)]);
+        using var http = signed(Service);
+        var answer = await CallAsync(http, "DescribeLoadBalancers", [new("Names.member.1", name)]);
         if (Find(answer, "LoadBalancerArn") is not { } arn) return null;
 
         var zones = Find(answer, "AvailabilityZones")?.Elements() ?? [];
         return new(arn.Value, zones.ToDictionary(zone => Text(zone, "SubnetId")!, zone => Text(zone, "ZoneName") ?? ""));
     }
 
-    public Task<XElement?> SetSubnetsAsync(string arn, IEnumerable<string> subnets)
+    public async Task SetSubnetsAsync(string arn, IEnumerable<string> subnets)
     {
         var members = subnets.Select((id, index) => KeyValuePair.Create($"Subnets.member.{index + 1}", id));
-        return CallAsync("SetSubnets", [new("LoadBalancerArn", arn), .. members]);
+        using var http = await signedForAChange(Service);
+        await CallAsync(http, "SetSubnets", [new("LoadBalancerArn", arn), .. members]);
     }
 
     /// <summary>Returns the ids of the VPC endpoints that are connected to an endpoint service.</summary>
@@ -45,13 +48,12 @@ internal sealed class BalancerClient(Func<string, HttpClient> signed, IAmazonEC2
         return [.. connected.Select(each => each.VpcEndpointId)];
     }
 
-    private Task<XElement?> CallAsync(string operation, KeyValuePair<string, string>[] fields)
+    private Task<XElement?> CallAsync(HttpClient http, string operation, KeyValuePair<string, string>[] fields)
     {
         return AwsFailures.Classify($"{Service}:{operation}", SendAsync, cancellation);
 
         async Task<XElement?> SendAsync()
         {
-            using var http = signed(Service);
             using var form = new FormUrlEncodedContent([new("Action", operation), new("Version", ApiVersion), .. fields]);
             try
             {

@@ -1,7 +1,10 @@
 using Pulumi.Automation;
+using Quorum.Declarations;
 using Quorum.Foundation;
+using Quorum.Infra;
 using Quorum.Input.Settings;
 using Quorum.Provisioning;
+using Quorum.Stack.Engines;
 using Quorum.Stack.Graph;
 
 namespace Quorum.Stack.Balancer;
@@ -22,6 +25,27 @@ internal static class BalancerGuard
         var inArn = $"/{stack.Named(Name)?.Text("name")}/";
         return stack.OfType(AwsTypes.EndpointService)
             .FirstOrDefault(service => service.Texts("networkLoadBalancerArns").Any(arn => arn.Contains(inArn, StringComparison.Ordinal)));
+    }
+
+    /// <summary>Its consent does not count in a parameter file.</summary>
+    public static bool HasStopped(StageException refusal) => refusal.Message.Contains(Stopped, StringComparison.Ordinal);
+
+    /// <summary>
+    /// Adds the replacement that a comparison of two graphs does not show. <see cref="FormerSubnets"/> changes a zone in place, so
+    /// only another subnet in the same zone replaces the balancer.
+    /// </summary>
+    public static StackPlan WithReplacement(StackPlan plan, ResourceGraph before, InfraConfig wanted)
+    {
+        var present = ListOf("zoneLetters").Zip(ListOf("subnetIds"));
+        var inSameZones = present.Where(subnet => wanted.ZoneLetters.Contains(subnet.First)).Select(subnet => subnet.Second);
+        if (!inSameZones.Except(wanted.SubnetIds).Any()) return plan;
+
+        return plan with { Steps = [.. plan.Steps.Select(Replacing)] };
+
+        string[] ListOf(string key) => before.Config.GetValueOrDefault(key, "").Split(',', StringSplitOptions.RemoveEmptyEntries);
+
+        static PlannedStep Replacing(PlannedStep step) =>
+            step is { Name: Name, Operation: OperationType.Update } ? step with { Operation = OperationType.Replace } : step;
     }
 
     /// <exception cref="StageException">The plan replaces the balancer, and that cannot succeed or is not allowed.</exception>

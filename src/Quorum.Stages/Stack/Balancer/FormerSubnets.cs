@@ -4,6 +4,7 @@ using Quorum.Foundation;
 using Quorum.Infra.Config;
 using Quorum.Provisioning;
 using Quorum.Settings;
+using Quorum.Smoke;
 using Quorum.Stack.Engines;
 using Quorum.Stack.Graph;
 
@@ -40,7 +41,7 @@ internal sealed class FormerSubnets(ClusterStack stack, QuorumSettings settings,
 
     private bool CanBeRemoved => _leaving.Length > 0 && _obstacle is null;
 
-    private BalancerClient Client => new(stack.Clients.Signed, stack.Clients.Ec2, cancellation);
+    private BalancerClient Client => new(stack.Clients.Signed, stack.Clients.SignedForAChange, stack.Clients.Ec2, cancellation);
 
     /// <summary>AWS is asked only when the stack's balancer has a subnet that the settings give up.</summary>
     public static async Task<FormerSubnets> ReadAsync(ClusterStack stack, QuorumSettings settings, CancellationToken cancellation)
@@ -59,12 +60,11 @@ internal sealed class FormerSubnets(ClusterStack stack, QuorumSettings settings,
 
         stack.Log.Tell(BalancerGuard.Name, "leaving the former zone", Words.List(_leaving));
 
-        // After a kill, the record makes the next run refresh the state.
-        await stack.WriteAsync(TryAsync, cancellation, staysOnRecord: true);
-        await stack.RefreshAsync(cancellation);
+        // After a kill, the note makes the next run refresh the balancer.
+        await stack.NoteForRepairAsync([], [_balancer!.Urn], cancellation);
+        _obstacle = await AwsFailures.OrElse(Failed, () => RemoveAsync(clock));
+        await new SavedRefresh(stack, cancellation).SettleAsync(adopted: []);
         return _obstacle is null;
-
-        async Task TryAsync() => _obstacle = await AwsFailures.OrElse(Failed, () => RemoveAsync(clock));
     }
 
     /// <summary>Adds what the engine does not see: the change of the balancer, or a warning that it cannot be made.</summary>

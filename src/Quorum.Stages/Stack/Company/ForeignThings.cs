@@ -1,4 +1,3 @@
-using System.Xml.Linq;
 using Amazon.ECS;
 using Amazon.ECS.Model;
 using Quorum.Aws;
@@ -32,8 +31,9 @@ internal sealed class ForeignThings(
         var found = await OrUnreadAsync("the ECS cluster", ServicesAsync);
         if (stack.Named(Discovery.ZoneName) is not { } zone) return found;
 
-        var path = $"2013-04-01/hostedzone/{zone.Id}";
-        found.AddRange(await OrUnreadAsync(config.DnsZone, async () => [.. await VpcsAsync(path), .. await RecordsAsync(path)]));
+        using var http = signed(HostedZone.Service);
+        var hosted = new HostedZone(http, zone.Id!, cancellation);
+        found.AddRange(await OrUnreadAsync(config.DnsZone, async () => [.. await VpcsAsync(hosted), .. await RecordsAsync(hosted)]));
         return found;
     }
 
@@ -47,34 +47,19 @@ internal sealed class ForeignThings(
         return [.. services.Where(each => !IsOurs(each, config.ClusterName)).Select(each => $"the ECS service {each.ServiceName}")];
     }
 
-    private async Task<IEnumerable<string>> VpcsAsync(string path)
+    private async Task<IEnumerable<string>> VpcsAsync(HostedZone zone)
     {
         var own = stack.Named("vpc")?.Id ?? stack.Named("sg-slots")?.Text("vpcId") ?? config.VpcId;
-        var vpcs = await GetAsync(path, "VPCs");
-        return vpcs.Elements().Select(vpc => Text(vpc, "VPCId")).Except([own]).Select(id => $"the zone's association with {id}");
+        var vpcs = await zone.VpcsAsync();
+        return vpcs.Except([own]).Select(id => $"the zone's association with {id}");
     }
 
-    private async Task<IEnumerable<string>> RecordsAsync(string path)
+    private async Task<IEnumerable<string>> RecordsAsync(HostedZone zone)
     {
-        var names = new List<string>();
-        for (var page = ""; page is not null;)
-        {
-            var records = await GetAsync($"{path}/rrset{page}", "ResourceRecordSets");
-            names.AddRange(records.Elements().Select(record => Text(record, "Name")!.TrimEnd('.')));
-            page = Text(records.Parent, "NextRecordName") is { } next
-                ? $"?name={Uri.EscapeDataString(next)}&type={Text(records.Parent, "NextRecordType")}"
-                : null;
-        }
+        var names = await zone.NamesAsync();
 
         // A slot writes its own name, which stays after the slot has left.
         var declared = stack.OfType(AwsTypes.Record).Select(record => record.Text("name") ?? "").Append(config.DnsZone);
         return names.Except(declared).Where(name => !SlotSpec.IsName(name.Split('.')[0])).Select(name => $"the DNS name {name}");
-    }
-
-    private async Task<XElement> GetAsync(string path, string list)
-    {
-        using var http = signed("route53");
-        using var response = await http.GetAsync(path, cancellation);
-        return await ReadAsync(response, "Route 53", list, cancellation);
     }
 }

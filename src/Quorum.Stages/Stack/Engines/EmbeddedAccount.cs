@@ -69,7 +69,8 @@ internal sealed class EmbeddedAccount(QuorumSettings settings, HttpClient http) 
     public sealed record Listing(bool IsOfARelease, Entry[] Resources);
 
     /// <param name="AwsId">The id that AWS has chosen. It is null where the id follows from the name.</param>
-    public sealed record Entry(GraphResource Resource, bool IsIntact, string? AwsId);
+    /// <param name="ReadError">Says why a refresh of the resource fails. It is null when the resource can be read.</param>
+    public sealed record Entry(GraphResource Resource, bool IsIntact, string? AwsId, string? ReadError);
 
     private sealed record Refusal(string? Message);
 }

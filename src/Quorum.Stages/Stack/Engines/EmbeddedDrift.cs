@@ -18,12 +18,7 @@ internal static class EmbeddedDrift
         foreach (var name in known.IgnoreChanges ?? []) Copy(name, known, inputs);
 
         var ignored = StackTags.KeysIn(inTheAccount.Inputs).Where(key => ignoredTags.Exists(pattern => TagRules.Covers(pattern, key)));
-        foreach (var key in ignored)
-        {
-            if (inputs["tags"] is JsonArray list) list.RemoveAll(tag => $"{tag!["key"]}" == key);
-            else inputs["tags"]!.AsObject().Remove(key);
-        }
-
+        StackTags.Remove(inputs, ignored);
         return JsonSerializer.SerializeToElement(inputs);
     }
 

@@ -63,7 +63,7 @@ internal sealed class EmbeddedEngine(QuorumSettings settings, bool writes, Embed
     public Task ApplyAsync(bool refresh, CancellationToken cancellation) => _backend.LockedAsync(async () =>
     {
         var wanted = await WantedAsync();
-        var before = await PresentAsync(refresh, cancellation);
+        var before = await SaveRefreshAsync(await PresentAsync(refresh: false, cancellation), refresh ? null : []);
         var known = before.Graph.Resources.ToDictionary(resource => resource.Urn);
         var makings =
             from resource in ResourceOrder.Of(wanted.Graph)
@@ -71,7 +71,6 @@ internal sealed class EmbeddedEngine(QuorumSettings settings, bool writes, Embed
             where old is null || old.Id != resource.Id || !JsonElement.DeepEquals(old.Inputs, resource.Inputs)
             select new PendingOperation(old is null && resource.Custom ? Creating : Updating, resource);
 
-        await _backend.SaveAsync(before);
         await CarryOutAsync(before, [.. makings, .. Deletions(before, wanted.Graph.Resources.Select(each => each.Urn))], cancellation);
         await _backend.SaveAsync(wanted.Saved, before.Pending);
     });
@@ -81,14 +80,17 @@ internal sealed class EmbeddedEngine(QuorumSettings settings, bool writes, Embed
         var before = await PresentAsync(refresh: false, cancellation);
         foreach (var urn in kept) RequireKnown(before, urn);
 
+        before = await SaveRefreshAsync(before, urns: []);
         await CarryOutAsync(before, Deletions(before, kept), cancellation);
-        await _backend.SaveAsync(kept.Count == 0 ? StackState.Missing : await _backend.ReadAsync());
+        await _backend.SaveAsync(kept.Count == 0 ? StackState.Missing with { Pending = before.Pending } : await _backend.ReadAsync());
     });
 
-    public Task RefreshAsync(CancellationToken cancellation) => _backend.LockedAsync(async () =>
+    public Task RefreshAsync(IReadOnlyList<string>? urns, CancellationToken cancellation) => _backend.LockedAsync(async () =>
     {
-        var present = await PresentAsync(refresh: true, cancellation);
-        await _backend.SaveAsync(present with { Pending = [.. present.Pending.Where(operation => operation.Kind == Creating)] });
+        var before = await PresentAsync(refresh: false, cancellation);
+        foreach (var urn in urns ?? []) RequireKnown(before, urn);
+
+        await SaveRefreshAsync(before, urns);
     });
 
     public Task UnprotectAsync(string urn, CancellationToken cancellation) => _backend.LockedAsync(async () =>
@@ -103,10 +105,24 @@ internal sealed class EmbeddedEngine(QuorumSettings settings, bool writes, Embed
     {
         var (graph, _) = await _backend.ReadAsync();
         var leaving = mend.Forgotten.Concat(mend.Adopted.Select(resource => resource.Urn));
-        var resources = graph.Resources.ExceptBy(leaving, resource => resource.Urn).Concat(mend.Adopted)
-            .Select(resource => resource with { Protect = resource.Protect || mend.Protected.Contains(resource.Urn) });
-        var pending = mend.Pending.Select(resource => new PendingOperation(Creating, resource));
-        await _backend.SaveAsync(new(graph with { Resources = [.. resources] }, [.. pending]));
+        var adopted = mend.Adopted.Select(resource => resource with { IsAdopted = true });
+        var resources = graph.Resources.ExceptBy(leaving, resource => resource.Urn).Concat(adopted).Select(Edited);
+        var outputs = JsonObject.Create(graph.Outputs)!;
+        RepairNote.Write(outputs, mend.Note);
+
+        var mended = graph with { Resources = [.. resources], Outputs = JsonSerializer.SerializeToElement(outputs) };
+        await _backend.SaveAsync(new(mended, Pending: []));
+
+        GraphResource Edited(GraphResource resource)
+        {
+            var inputs = JsonObject.Create(resource.Inputs)!;
+            return resource with
+            {
+                Inputs = StackTags.Remove(inputs, mend.ForgottenTags) ? JsonSerializer.SerializeToElement(inputs) : resource.Inputs,
+                Protect = resource.Protect || mend.Protected.Contains(resource.Urn),
+                IsAdopted = resource.IsAdopted && !mend.Proved.Contains(resource.Urn),
+            };
+        }
     });
 
     public Task UnlockAsync()
@@ -139,12 +155,40 @@ internal sealed class EmbeddedEngine(QuorumSettings settings, bool writes, Embed
         var state = await ReadAsync(cancellation);
         var entries = await _recovery.ListAsync(state, writes, cancellation);
         _inTheAccount = entries?.ToLookup(entry => entry.Resource.Urn);
-        if (_inTheAccount is null || !refresh) return state;
+        if (!refresh) return state;
+
+        var (refreshed, failure) = Refresh(state, urns: null);
+        return failure is null ? refreshed : throw failure;
+    }
+
+    /// <summary>Every update of Pulumi drops the pending operations but the creates. One that fails still saves what it has read.</summary>
+    private async Task<StackState> SaveRefreshAsync(StackState state, IReadOnlyList<string>? urns)
+    {
+        var creates = state.Pending.Where(operation => operation.Kind == Creating);
+        var (refreshed, failure) = Refresh(state with { Pending = [.. creates] }, urns);
+        await _backend.SaveAsync(refreshed);
+        return failure is null ? refreshed : throw failure;
+    }
+
+    /// <param name="urns">Null for all resources.</param>
+    private (StackState State, RefusedCallException? Failure) Refresh(StackState state, IReadOnlyList<string>? urns)
+    {
+        if (_inTheAccount is null) return (state, null);
 
         // Pulumi refreshes with the provider of the last update, so a key that is ignored only now is still read.
         var ignoredTags = StackTags.IgnoredBy(state.Graph);
-        var resources = state.Graph.Resources.Select(resource => resource.Id is null ? resource : Refreshed(resource, ignoredTags));
-        return state with { Graph = state.Graph with { Resources = [.. resources.OfType<GraphResource>()] } };
+        RefusedCallException? failure = null;
+        var resources = state.Graph.Resources.Select(Read).OfType<GraphResource>().ToList();
+        return (state with { Graph = state.Graph with { Resources = resources } }, failure);
+
+        GraphResource? Read(GraphResource resource)
+        {
+            if (resource.Id is null || urns?.Contains(resource.Urn) == false) return resource;
+            if (EntryOf(resource)?.ReadError is not { } error) return Refreshed(resource, ignoredTags);
+
+            failure = new(resource.Urn, error);
+            return resource;
+        }
     }
 
     /// <returns>Null when the account has nothing of this id.</returns>
@@ -199,6 +243,7 @@ internal sealed class EmbeddedEngine(QuorumSettings settings, bool writes, Embed
             catch (RefusedCallException refused)
             {
                 if (operation.Kind == Creating) refused.FailedCreates = [operation.Resource];
+                if (operation.Kind == Deleting) refused.FailedDeletes = [operation.Resource.Urn];
                 _backend.Note(operation, succeeded: false);
                 await _backend.SaveAsync(await _backend.ReadAsync());
                 throw;

@@ -1,4 +1,5 @@
 using Pulumi.Automation;
+using Quorum.Declarations;
 using Quorum.Foundation;
 using Quorum.Infra;
 using Quorum.Provisioning;
@@ -25,7 +26,8 @@ internal interface IStackEngine : IDisposable
     Task DestroyAsync(IReadOnlyList<string> kept, CancellationToken cancellation);
 
     /// <summary>Saves what the account has now. That ends pending updates and deletions, but no pending create.</summary>
-    Task RefreshAsync(CancellationToken cancellation);
+    /// <param name="urns">The resources to read, or null for all. The stack must have each of them.</param>
+    Task RefreshAsync(IReadOnlyList<string>? urns, CancellationToken cancellation);
 
     Task UnprotectAsync(string urn, CancellationToken cancellation);
 
@@ -38,14 +40,20 @@ internal interface IStackEngine : IDisposable
     void RequirePartialDestroy();
 }
 
-/// <summary>An edit of the state alone.</summary>
+/// <summary>An edit of the state alone. Like every import, it discards all pending operations.</summary>
 internal sealed record StackMend
 {
     /// <summary>The resources that the stack has afterwards, each with its id in the account.</summary>
     public IReadOnlyList<GraphResource> Adopted { get; init; } = [];
 
-    /// <summary>The creates that are pending afterwards. All other pending operations are dropped.</summary>
-    public IReadOnlyList<GraphResource> Pending { get; init; } = [];
+    /// <summary>The URNs of adopted resources that from now on count as created by the stack.</summary>
+    public IReadOnlyList<string> Proved { get; init; } = [];
+
+    /// <summary>The note that the stack has afterwards, if any.</summary>
+    public RepairNote? Note { get; init; }
+
+    /// <summary>The keys of the tags that leave the state, although the account keeps them.</summary>
+    public IReadOnlyList<string> ForgottenTags { get; init; } = [];
 
     /// <summary>The URNs that get their protection back.</summary>
     public IReadOnlyList<string> Protected { get; init; } = [];
@@ -63,10 +71,13 @@ internal sealed record StackPlan(IReadOnlyList<PlannedStep> Steps, int Same, boo
     public bool IsEmpty => Steps.Count == 0 && !ChangesState;
 
     public IReadOnlyList<InfraChange> Changes { get; init; } =
-        [.. Steps.Select(step => new InfraChange($"{step.Operation}".ToLowerInvariant(), step.Type, step.Name))];
+        [.. OnceEach(Steps).Select(step => new InfraChange($"{step.Operation}".ToLowerInvariant(), step.Type, step.Name))];
 
     /// <summary>The keys of the tags that the resources to be updated have now.</summary>
     public IReadOnlyList<string> PresentTags { get; init; } = [];
+
+    /// <summary>The tags that the updates take from their resources.</summary>
+    public IReadOnlyList<(string Urn, string Key)> RemovedTags { get; init; } = [];
 
     /// <summary>The resources to be created, with the inputs that are known by now.</summary>
     public IReadOnlyList<GraphResource> Creates { get; init; } = [];
@@ -79,6 +90,14 @@ internal sealed record StackPlan(IReadOnlyList<PlannedStep> Steps, int Same, boo
 
     /// <summary>What a person should know about the account, although it stops no update.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
+
+    /// <summary>A replacement has three steps, and counts once. What an earlier one has left to delete counts as a deletion.</summary>
+    public static IEnumerable<PlannedStep> OnceEach(IReadOnlyList<PlannedStep> steps) =>
+        from step in steps
+        let deletesTheOld = step.Operation == OperationType.DeleteReplaced
+        let isAPart = deletesTheOld || step.Operation == OperationType.CreateReplacement
+        where !isAPart || !steps.Contains(step with { Operation = OperationType.Replace })
+        select isAPart ? step with { Operation = deletesTheOld ? OperationType.Delete : OperationType.Create } : step;
 
     /// <summary>Returns the plan as it is once these resources are adopted and not created.</summary>
     public StackPlan Adopting(IReadOnlyList<GraphResource> resources)
@@ -121,10 +140,15 @@ internal sealed record StackPlan(IReadOnlyList<PlannedStep> Steps, int Same, boo
         var same = after.Resources.Count(resource => resource.Custom) - diff.Added.Count - diff.Changed.Count;
         var blocked = StepsOf(diff.Removed.Where(resource => resource.Protect), OperationType.Delete);
         var tags = isReplaced[false].SelectMany(resource => StackTags.KeysIn(before!.ByUrn(resource.Urn)!.Inputs));
+        var removedTags =
+            from resource in isReplaced[false]
+            from key in StackTags.KeysIn(before!.ByUrn(resource.Urn)!.Inputs).Except(StackTags.KeysIn(resource.Inputs))
+            select (resource.Urn, key);
         return new(steps, same, ChangesState: false, [.. blocked])
         {
             Changes = diff.Changes,
             PresentTags = [.. tags.Distinct()],
+            RemovedTags = [.. removedTags],
             Creates = diff.Added,
         };
     }

@@ -16,6 +16,7 @@ internal sealed class PulumiEngine(QuorumSettings settings, bool writes, IProgre
 
     private readonly PulumiSession _session = new(settings);
     private WorkspaceStack? _stack;
+    private string[] _root = [];
     private Action? _restoreStackFile;
 
     private WorkspaceStack Stack => _stack ?? throw new InvalidOperationException("The stack is not open.");
@@ -25,7 +26,11 @@ internal sealed class PulumiEngine(QuorumSettings settings, bool writes, IProgre
     public async Task<StackState> ReadAsync(CancellationToken cancellation)
     {
         await OpenAsync(create: false, cancellation);
-        return _stack is null ? StackState.Missing : PulumiExport.Read(await _session.ExportAsync(_stack, cancellation));
+        if (_stack is null) return StackState.Missing;
+
+        var state = PulumiExport.Read(await _session.ExportAsync(_stack, cancellation));
+        _root = [.. state.Graph.OfType(PulumiExport.RootType).Select(root => root.Urn)];
+        return state;
     }
 
     public async Task ConfigureAsync(InfraConfig config, CancellationToken cancellation)
@@ -62,15 +67,20 @@ internal sealed class PulumiEngine(QuorumSettings settings, bool writes, IProgre
         listener => Stack.DestroyAsync(new() { Color = NoColor, Exclude = [.. kept], Message = "Destroy", OnEvent = listener }),
         cancellation);
 
-    public Task RefreshAsync(CancellationToken cancellation) =>
-        UpdateAsync("refresh", listener => Stack.RefreshAsync(new() { Color = NoColor, OnEvent = listener }), cancellation);
+    public Task RefreshAsync(IReadOnlyList<string>? urns, CancellationToken cancellation)
+    {
+        // Without a target, Pulumi would read everything. The root resource is nothing in the account.
+        List<string> targets = urns is null ? [] : [.. _root, .. urns];
+        return UpdateAsync(
+            "refresh", listener => Stack.RefreshAsync(new() { Color = NoColor, Target = targets, OnEvent = listener }), cancellation);
+    }
 
     public Task UnprotectAsync(string urn, CancellationToken cancellation) =>
         RunAsync("lift a protection in", _ => Stack.State.UnprotectAsync(urn, cancellation));
 
     public async Task MendAsync(StackMend mend, CancellationToken cancellation)
     {
-        var mended = PulumiExport.Mend(await _session.ExportAsync(Stack, cancellation), mend);
+        var mended = PulumiExport.Mend(await _session.ExportAsync(Stack, cancellation), mend, clock.Now);
         await RunAsync("mend", _ => Stack.ImportStackAsync(StackDeployment.FromJsonString(mended), CancellationToken.None));
     }
 
@@ -115,6 +125,7 @@ internal sealed class PulumiEngine(QuorumSettings settings, bool writes, IProgre
         {
             var failure = _session.Explain(verb, failed, events.Causes);
             failure.FailedCreates = events.FailedCreates;
+            failure.FailedDeletes = events.FailedDeletes;
             throw failure;
         }
     }

@@ -12,7 +12,8 @@ internal sealed class PulumiEvents
 {
     private readonly ConcurrentQueue<PlannedStep> _steps = [];
     private readonly ConcurrentQueue<DiagnosticEvent> _errors = [];
-    private readonly ConcurrentQueue<string> _tags = [], _drifted = [];
+    private readonly ConcurrentQueue<string> _tags = [], _drifted = [], _failedDeletes = [];
+    private readonly ConcurrentQueue<(string, string)> _removedTags = [];
     private readonly ConcurrentQueue<GraphResource> _creates = [], _failedCreates = [], _gone = [];
     private volatile bool _changesOutputs, _changesProtection;
     private volatile int _same;
@@ -25,9 +26,12 @@ internal sealed class PulumiEvents
 
     public IReadOnlyList<GraphResource> FailedCreates => [.. _failedCreates];
 
-    public StackPlan Plan => new([.. _steps], _same, _changesOutputs || _changesProtection, [.. Blocked])
+    public IReadOnlyList<string> FailedDeletes => [.. _failedDeletes];
+
+    public StackPlan Plan => new([.. _steps], _same, _changesOutputs || _changesProtection || !_gone.IsEmpty, [.. Blocked])
     {
         PresentTags = [.. _tags.Distinct()],
+        RemovedTags = [.. _removedTags],
         Creates = [.. _creates],
         Gone = [.. _gone],
         Drifted = [.. _drifted],
@@ -44,13 +48,11 @@ internal sealed class PulumiEvents
     public void Add(EngineEvent told)
     {
         if (told.ResourcePreEvent?.Metadata is { } step && Changes(step.Op)) _steps.Enqueue(new(step.Urn, step.Type, step.Op));
-        if (told.ResourcePreEvent?.Metadata is { Op: OperationType.Update, Old: { } present })
-        {
-            foreach (var key in StackTags.KeysIn(OutputsOf(present))) _tags.Enqueue(key);
-        }
+        if (told.ResourcePreEvent?.Metadata is { Op: OperationType.Update } update) AddTags(update);
 
         if (CreatedBy(told.ResourcePreEvent?.Metadata) is { } wanted) _creates.Enqueue(wanted);
         if (CreatedBy(told.ResourceOperationFailedEvent?.Metadata) is { } failed) _failedCreates.Enqueue(failed);
+        if (told.ResourceOperationFailedEvent?.Metadata is { Op: OperationType.Delete } delete) _failedDeletes.Enqueue(delete.Urn);
         if (told.ResourceOutputsEvent?.Metadata is { Op: OperationType.Refresh } refresh) AddRefresh(refresh);
 
         if (told.SummaryEvent?.ResourceChanges is { } counts) _same = counts.GetValueOrDefault(OperationType.Same);
@@ -64,14 +66,43 @@ internal sealed class PulumiEvents
         if (done.Type == PulumiExport.RootType) _changesOutputs = !JsonElement.DeepEquals(OutputsOf(old), OutputsOf(now));
     }
 
-    // A refresh rewrites some inputs although nothing has changed, so only the outputs tell drift.
+    private void AddTags(StepEventMetadata update)
+    {
+        if (update.Old is null) return;
+
+        var present = StackTags.KeysIn(OutputsOf(update.Old)).ToList();
+        var wanted = StackTags.KeysIn(JsonSerializer.SerializeToElement(update.New?.Inputs));
+        present.ForEach(_tags.Enqueue);
+        foreach (var key in present.Except(wanted)) _removedTags.Enqueue((update.Urn, key));
+    }
+
     private void AddRefresh(StepEventMetadata refresh)
     {
         if (refresh.Old is not { Custom: true } old) return;
 
         if (refresh.New is null) _gone.Enqueue(ResourceOf(refresh, old) with { Id = old.Id });
-        else if (!JsonElement.DeepEquals(OutputsOf(old), OutputsOf(refresh.New))) _drifted.Enqueue(refresh.Urn);
+        else if (HasDrifted(old, refresh.New)) _drifted.Enqueue(refresh.Urn);
     }
+
+    /// <summary>
+    /// Compares the outputs that are inputs too. Although nothing has changed, a refresh rewrites some inputs, and fills in outputs
+    /// that other resources set, such as a role's policies.
+    /// </summary>
+    private static bool HasDrifted(StepEventStateMetadata old, StepEventStateMetadata now)
+    {
+        var names = old.Inputs.Keys.Union(now.Inputs.Keys).ToList();
+        return !ValuesOf(OutputsOf(old)).SetEquals(ValuesOf(OutputsOf(now)));
+
+        HashSet<string> ValuesOf(JsonElement outputs) => [.. names.SelectMany(name => LeavesOf(name, PulumiExport.At(outputs, name)))];
+    }
+
+    /// <summary>Lists each value with its path. A missing value and an empty one both give nothing, and order does not count.</summary>
+    private static IEnumerable<string> LeavesOf(string path, JsonElement value) => value.ValueKind switch
+    {
+        JsonValueKind.Object => value.EnumerateObject().SelectMany(member => LeavesOf($"{path}.{member.Name}", member.Value)),
+        JsonValueKind.Array => value.EnumerateArray().SelectMany(item => LeavesOf(path, item)),
+        _ => $"{value}" is "" ? [] : [$"{path}={value}"],
+    };
 
     private static GraphResource? CreatedBy(StepEventMetadata? step) =>
         step is { Op: OperationType.Create, New: { Custom: true } state } ? ResourceOf(step, state) : null;

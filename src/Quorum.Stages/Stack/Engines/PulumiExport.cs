@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Quorum.Provisioning;
+using Quorum.Stack.Graph;
 
 namespace Quorum.Stack.Engines;
 
@@ -10,6 +11,12 @@ internal static class PulumiExport
     public const string RootType = "pulumi:pulumi:Stack";
 
     private const string Resources = "resources", Pending = "pending_operations";
+
+    /// <summary>The engine gives this time to what it creates or imports itself. No refresh or update adds it later.</summary>
+    private const string Created = "created";
+
+    /// <summary>The provider's notes on the shape of a resource's outputs. They are optional, and no longer fit after an edit.</summary>
+    private const string OutputShapes = "__pulumi_raw_state_delta";
 
     public static StackState Read(JsonElement export)
     {
@@ -25,7 +32,7 @@ internal static class PulumiExport
     }
 
     /// <summary>Pulumi's own <c>refresh --import-pending-creates</c> would drop the entries, and adopt nothing.</summary>
-    public static string Mend(JsonElement export, StackMend mend)
+    public static string Mend(JsonElement export, StackMend mend, DateTimeOffset now)
     {
         var document = JsonObject.Create(export)!;
         var deployment = document["deployment"]!.AsObject();
@@ -33,16 +40,13 @@ internal static class PulumiExport
 
         var pending = (deployment[Pending]?.AsArray() ?? []).Select(operation => operation!["resource"]).ToList();
         deployment.Remove(Pending);
-        if (mend.Pending.Count > 0) deployment[Pending] = new JsonArray([.. mend.Pending.Select(Creating)]);
         foreach (var resource in mend.Adopted) Adopt(resource);
 
         resources.RemoveAll(resource => mend.Forgotten.Contains(UrnOf(resource)));
         foreach (var list in resources.SelectMany(DependenciesOf)) list.RemoveAll(urn => mend.Forgotten.Contains($"{urn}"));
 
-        foreach (var resource in resources.Where(resource => mend.Protected.Contains(UrnOf(resource)))) resource!["protect"] = true;
+        foreach (var resource in resources) Edit(resource!, mend, now);
         return document.ToJsonString();
-
-        JsonObject Creating(GraphResource resource) => new() { ["resource"] = EntryOf(resource), ["type"] = PendingOperation.Creating };
 
         // A successor takes the place of the former resource, because each entry must stand before those that need it.
         void Adopt(GraphResource resource)
@@ -52,6 +56,7 @@ internal static class PulumiExport
 
             entry["id"] = resource.Id;
             entry.Remove("outputs");
+            entry.Remove(Created);
         }
 
         JsonObject EntryOf(GraphResource resource)
@@ -62,6 +67,22 @@ internal static class PulumiExport
             DropDeadReferences(entry.AsObject(), resources);
             return entry.AsObject();
         }
+    }
+
+    public static bool IsAdopted(JsonElement resource) => Text(resource, "id") is not null && Text(resource, Created) is null;
+
+    private static void Edit(JsonNode resource, StackMend mend, DateTimeOffset now)
+    {
+        if ($"{resource["type"]}" == RootType)
+        {
+            RepairNote.Write((resource["outputs"] ??= new JsonObject()).AsObject(), mend.Note);
+            return;
+        }
+
+        if (mend.Protected.Contains(UrnOf(resource))) resource["protect"] = true;
+        if (mend.Proved.Contains(UrnOf(resource))) resource[Created] = $"{now.UtcDateTime:s}Z";
+        if (resource["inputs"] is JsonObject inputs) StackTags.Remove(inputs, mend.ForgottenTags);
+        if (resource["outputs"] is JsonObject outputs && StackTags.Remove(outputs, mend.ForgottenTags)) outputs.Remove(OutputShapes);
     }
 
     /// <summary>An entry can be older than later updates, and the engine refuses a state that refers to what is gone.</summary>
@@ -94,7 +115,10 @@ internal static class PulumiExport
         var isOwned = Is("custom") && !Is("external") && !type.StartsWith("pulumi:", StringComparison.Ordinal);
         return new(
             type, urn.Split("::")[^1], urn, Text(resource, "parent"), isOwned,
-            At(resource, "inputs"), Text(resource, "id"), dependencies, Is("protect"));
+            At(resource, "inputs"), Text(resource, "id"), dependencies, Is("protect"))
+        {
+            IsAdopted = isOwned && IsAdopted(resource),
+        };
 
         bool Is(string name) => At(resource, name).ValueKind == JsonValueKind.True;
     }

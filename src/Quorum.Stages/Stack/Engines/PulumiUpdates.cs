@@ -52,7 +52,7 @@ internal sealed class PulumiUpdates(WorkspaceStack stack, IProgress<StageProgres
     private void Report(EngineEvent engineEvent)
     {
         if (engineEvent.ResourcePreEvent?.Metadata is { } begun && PulumiEvents.Changes(begun.Op))
-            progress.Report(new(Name(begun), $"{begun.Op}".ToLowerInvariant()));
+            progress.Report(new(Name(begun), VerbOf(begun.Op)));
         else if (engineEvent.ResourceOutputsEvent?.Metadata is { } done && PulumiEvents.Changes(done.Op))
             progress.Report(new(Name(done), "done", 1));
         else if (engineEvent.ResourceOperationFailedEvent?.Metadata is { } failed)
@@ -60,6 +60,13 @@ internal sealed class PulumiUpdates(WorkspaceStack stack, IProgress<StageProgres
         else if (engineEvent.DiagnosticEvent is { Severity: "error" or "warning", Ephemeral: not true } said)
             progress.Report(new(SourceName(said.Urn), said.Severity, Detail: said.Message.Trim()));
     }
+
+    private static string VerbOf(OperationType operation) => operation switch
+    {
+        OperationType.CreateReplacement => "create the replacement",
+        OperationType.DeleteReplaced => "delete the old one",
+        _ => $"{operation}".ToLowerInvariant(),
+    };
 
     private static string SourceName(string? urn)
     {

@@ -9,6 +9,9 @@ internal class StackException(string message, Remedy remedy, Exception? inner = 
     /// <summary>The creates that have failed. AWS may have carried each one out all the same.</summary>
     public IReadOnlyList<GraphResource> FailedCreates { get; set; } = [];
 
+    /// <summary>The URNs whose deletion has failed. AWS may have carried these out too.</summary>
+    public IReadOnlyList<string> FailedDeletes { get; set; } = [];
+
     /// <param name="what">What could not be done, as a sentence without its end.</param>
     /// <param name="more">Says where the rest can be read.</param>
     public static StackException Of(string what, IReadOnlyList<string> causes, string more, Exception? inner = null) => new(

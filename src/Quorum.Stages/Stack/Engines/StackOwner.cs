@@ -22,6 +22,10 @@ internal sealed record StackOwner(string Cluster, string? Account, string? Regio
         var pending = Items(export, "pending_operations").Select(operation => At(operation, "resource"));
         var resources = Items(export, "resources").Concat(pending).ToList();
 
+        // What a repair has imported may still turn out to be another cluster's.
+        var ofCreated = resources.Where(resource => !IsAdopted(resource)).Select(ClusterOf).OfType<string>().ToHashSet();
+        if (ofCreated.Count > 0) resources.RemoveAll(resource => ClusterOf(resource) is { } other && !ofCreated.Contains(other));
+
         // The ECS cluster or a volume speaks for the stack, because a team may add resources in other regions.
         var witness = resources
             .Where(resource => ClusterOf(resource) is not null)

@@ -20,8 +20,13 @@ internal sealed record StackState(ResourceGraph Graph, IReadOnlyList<PendingOper
     /// <summary>By URN, what the provider last read of each resource. Null where the graph's inputs are that already.</summary>
     public IReadOnlyDictionary<string, JsonElement>? Outputs { get; init; }
 
+    public IEnumerable<string> PendingDeletes =>
+        Pending.Where(operation => operation.Kind == PendingOperation.Deleting).Select(operation => operation.Resource.Urn);
+
+    /// <summary>The creates whose result is unknown: those that Pulumi lists, and those that a repair has noted.</summary>
     public IEnumerable<GraphResource> PendingCreates =>
         Pending.Where(operation => operation.Kind == PendingOperation.Creating).Select(operation => operation.Resource)
+            .Concat(RepairNote.In(Graph)?.Creates ?? [])
             .Where(resource => resource.Custom)
             .DistinctBy(resource => resource.Urn);
 

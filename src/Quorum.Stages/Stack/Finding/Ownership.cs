@@ -1,5 +1,6 @@
 using Quorum.Clients.Aws;
 using Quorum.Provisioning;
+using Quorum.Stack.Engines;
 
 namespace Quorum.Stack.Finding;
 
@@ -9,7 +10,14 @@ internal sealed class Ownership(ResourceGraph stack, string cluster)
     /// <summary>A resource without tags is a part of another one, which one of these inputs names.</summary>
     private static readonly string[] OwnerInputs = ["bucket", "role", "routeTableId", "targetKeyId", "zoneId"];
 
-    public static bool NeedsProof(GraphResource resource) => Finders.ByName.ContainsKey(resource.Type);
+    /// <summary>Returns the adopted resources of a state whose last refresh does not show that they are this cluster's.</summary>
+    /// <param name="declared">The stack before that refresh, which may have replaced the inputs.</param>
+    public static List<GraphResource> UnprovedIn(StackState state, ResourceGraph declared, string cluster)
+    {
+        var ownership = new Ownership(state.Graph, cluster);
+        var foundByName = state.Graph.Resources.Where(resource => resource.IsAdopted && Finders.ByName.ContainsKey(resource.Type));
+        return [.. foundByName.Where(each => !ownership.IsProved(declared.ByUrn(each.Urn) ?? each, state.AsFound(each.Urn)!))];
+    }
 
     /// <param name="declared">The resource as the program wants it.</param>
     /// <param name="found">The resource as the account has it.</param>

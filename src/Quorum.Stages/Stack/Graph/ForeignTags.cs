@@ -8,8 +8,7 @@ namespace Quorum.Stack.Graph;
 /// <param name="stack">Null when there is none, or when it is not known.</param>
 internal sealed class ForeignTags(InfraConfig declared, ResourceGraph? stack)
 {
-    private readonly HashSet<string> _ownKeys =
-        [.. TagRules.KeysOf(declared), .. stack?.Resources.SelectMany(resource => StackTags.KeysIn(resource.Inputs)) ?? []];
+    private readonly HashSet<string> _ownKeys = [.. TagRules.KeysOf(declared), .. StackTags.KeysOf(stack?.Resources ?? [])];
 
     public IReadOnlyList<string> IgnoredBefore { get; } = stack is null ? [] : StackTags.IgnoredBy(stack);
 

@@ -69,6 +69,10 @@ public sealed record GraphResource(
     [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal IReadOnlyList<string>? IgnoreChanges { get; init; }
 
+    /// <summary>A repair has imported it into the state, and has not yet confirmed that it is this cluster's.</summary>
+    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    internal bool IsAdopted { get; init; }
+
     /// <summary>The id of the launch template of an Auto Scaling group, with or without a mixed policy.</summary>
     internal string? TemplateId =>
         Text("launchTemplate", "id") ?? Text("mixedInstancesPolicy", "launchTemplate", "launchTemplateSpecification", "launchTemplateId");

@@ -1,0 +1,84 @@
+using System.Xml.Linq;
+using Quorum.LocalCloud.Foundation;
+using Quorum.LocalCloud.Protocol;
+using Quorum.LocalCloud.Resources;
+
+namespace Quorum.LocalCloud.Apply;
+
+/// <summary>Route 53's calls about the private hosted zones and the slots' names in them.</summary>
+internal sealed class ZoneCalls(World world)
+{
+    private const string Change = "ChangeResourceRecordSets";
+
+    private static readonly XNamespace Api = "https://route53.amazonaws.com/doc/2013-04-01/";
+
+    private Graph Account => world.Get<ResourceStore>().Graph;
+
+    private Inventory Inventory => world.Get<Inventory>();
+
+    public void Map(AwsOperations operations)
+    {
+        operations.AddService(RestCall.Route53, "route53", call =>
+            [new($"route53:{call.Operation}", call.Operation == Change ? $"arn:aws:route53:::hostedzone/{IdIn(call)}" : Right.Any)]);
+        operations.Add(RestCall.Route53, "ListHostedZonesByVPC", Zones);
+        operations.Add(RestCall.Route53, "GetHostedZone", Zone);
+        operations.Add(RestCall.Route53, "ListResourceRecordSets", Records);
+        operations.Add(RestCall.Route53, Change, WriteNames);
+    }
+
+    private static string IdIn(AwsRequest call) => call.Required(RestCall.Path).Split('/')[2];
+
+    private XElement WriteNames(AwsRequest call)
+    {
+        var zone = ZoneOf(call);
+        var site = Inventory.SiteOf(zone.Stack);
+        var changes = XElement.Parse(call.Required(RestCall.Content)).Elements(Api + "ChangeBatch").Elements(Api + "Changes").Elements();
+        if (!changes.Any()) throw new AwsException("InvalidInput", "The request has no change.");
+
+        var named = changes.Select(InstanceOf).ToList();
+        site.UnnamedInstances?.RemoveAll(named.Contains);
+        Inventory.Changed();
+        return new($"{Change}Response", new XElement("ChangeInfo", new XElement("Status", "PENDING")));
+
+        string InstanceOf(XElement change)
+        {
+            string[] fields = ["Action", "Name", "Type", "Value"];
+            var asked = string.Join(' ', fields.SelectMany(field => change.Descendants(Api + field)).Select(field => field.Value));
+            return Inventory.SlotsOf(site).FirstOrDefault(each => asked == $"UPSERT {each.Slot}.{zone.AwsName} A {each.Address}")?.Id
+                ?? throw AwsException.NotModelled("Writing anything but a slot's name with its instance's address");
+        }
+    }
+
+    private GraphResource ZoneOf(AwsRequest call) => Account.ById(ResourceTypes.Zone, IdIn(call))
+        ?? throw new AwsException("NoSuchHostedZone", "No hosted zone has this id.", 404);
+
+    private XElement Zone(AwsRequest call)
+    {
+        var zone = ZoneOf(call);
+        var ids = AwsRequest.Items(zone.Inputs["vpcs"]).Select(vpc => new XElement("VPCId", $"{vpc!["vpcId"]}"));
+        return new(
+            "GetHostedZoneResponse",
+            new XElement("HostedZone", new XElement("Config", new XElement("Comment", zone.Text("comment")))),
+            new XElement("VPCs", ids.Select(id => new XElement("VPC", id))));
+    }
+
+    private XElement Records(AwsRequest call)
+    {
+        var zone = ZoneOf(call);
+        var stack = Account.Around(zone);
+        var declared = stack.OfType("aws:route53/record:Record").Where(record => record.Text("zoneId") == zone.Id);
+        var slots = Inventory.NamedSlotsOf(Inventory.SiteOf(zone.Stack));
+        var names = declared.Select(record => record.AwsName).Concat(slots.Select(instance => $"{instance.Slot}.{zone.AwsName}"));
+        var records = names.Select(name => new XElement("ResourceRecordSet", new XElement("Name", $"{name}.")));
+        return new("ListResourceRecordSetsResponse", new XElement("ResourceRecordSets", records));
+    }
+
+    private XElement Zones(AwsRequest call)
+    {
+        var zones =
+            from zone in Account.OfType(ResourceTypes.Zone)
+            where AwsRequest.Items(zone.Inputs["vpcs"]).Any(vpc => $"{vpc!["vpcId"]}" == call.Required("vpcid", "InvalidInput"))
+            select new XElement("HostedZoneSummary", new XElement("HostedZoneId", zone.Id), new XElement("Name", $"{zone.AwsName}."));
+        return new("ListHostedZonesByVPCResponse", new XElement("HostedZoneSummaries", zones));
+    }
+}

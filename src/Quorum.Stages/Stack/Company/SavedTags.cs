@@ -1,0 +1,28 @@
+using Quorum.Clients.Aws;
+using Quorum.Infra;
+using Quorum.Infra.Config;
+using Quorum.Provisioning;
+using Quorum.Stack.Engines;
+using Quorum.Stack.Graph;
+
+namespace Quorum.Stack.Company;
+
+/// <summary>Finds the tags of others that an earlier release saved in the state with a refresh, so that they look like ours.</summary>
+internal static class SavedTags
+{
+    private static readonly Version FirstToSaveNone = new(1, 4, 0);
+
+    /// <summary>The plan removes such a tag wherever it is. So it does a former tag of the team, but that is on every resource.</summary>
+    public static List<string> OfOthers(ResourceGraph stack, StackPlan plan, InfraConfig config)
+    {
+        if (Version.TryParse(PulumiExport.Text(stack.Outputs, QuorumRelease.Output), out var last) && last >= FirstToSaveNone) return [];
+
+        var undeclared = StackTags.KeysOf(stack.Resources).Except(TagRules.KeysOf(config));
+        return [.. undeclared.Where(key => HoldersOf(key).All(urn => plan.RemovedTags.Contains((urn, key))) && !IsEverywhere(key))];
+
+        bool IsEverywhere(string key) => !HoldersOf(TaggedInstances.ClusterTag).Except(HoldersOf(key)).Any();
+
+        IEnumerable<string> HoldersOf(string key) =>
+            stack.Resources.Where(resource => StackTags.KeysIn(resource.Inputs).Contains(key)).Select(resource => resource.Urn);
+    }
+}

@@ -1,0 +1,62 @@
+using Quorum.Provisioning;
+using Quorum.Stack.Engines;
+using Quorum.Stack.Finding;
+using Quorum.Stack.Graph;
+
+namespace Quorum.Stack;
+
+/// <summary>
+/// A refresh that is saved although no guard has seen it. Whatever the state has counts as ours, so this takes the resources and
+/// tags of others out again. Until it has, the state keeps a <see cref="RepairNote"/>, from which the next run resumes.
+/// </summary>
+/// <remarks>It remembers the stack's own tags when it is constructed.</remarks>
+internal sealed class SavedRefresh(ClusterStack stack, CancellationToken cancellation)
+{
+    private readonly RepairNote _note = RepairNote.For(stack.State.Graph);
+
+    private ResourceGraph Graph => stack.State.Graph;
+
+    /// <summary>Reads the adopted resources and those of the note, and no others. It drops all pending creates.</summary>
+    /// <param name="adopted">The resources to import first, each with its id.</param>
+    /// <returns>The imported resources that belong to somebody else.</returns>
+    public async Task<List<GraphResource>> SettleAsync(IReadOnlyList<GraphResource> adopted)
+    {
+        var imported = Graph.Resources.Where(resource => resource.IsAdopted).Concat(adopted).Select(resource => resource.Urn);
+        var stale = _note.Stale.Where(urn => Graph.ByUrn(urn) is not null).Union(imported).ToList();
+        var note = new RepairNote([], stale, [.. _note.OwnTags.Union(StackTags.KeysOf(adopted))]);
+
+        await stack.MendAsync(new() { Adopted = adopted, Note = note }, cancellation, staysOnRecord: true);
+        return await RefreshAndSortOutAsync(stale, note);
+    }
+
+    public async Task OfEverythingAsync()
+    {
+        var known = Graph.Resources.Where(resource => resource.Custom).ToList();
+        if (known.Count == 0) return;
+
+        await stack.MendAsync(new() { Note = _note }, cancellation, staysOnRecord: true);
+        await RefreshAndSortOutAsync(urns: null, _note);
+        stack.Log.TellGone(known.Where(resource => Graph.ByUrn(resource.Urn) is null));
+    }
+
+    private async Task<List<GraphResource>> RefreshAndSortOutAsync(IReadOnlyList<string>? urns, RepairNote note)
+    {
+        var declared = Graph;
+        if (urns is not []) await stack.RefreshAsync(urns, cancellation);
+
+        var foreign = Ownership.UnprovedIn(stack.State, declared, stack.Settings.ClusterName);
+        var proved = Graph.Resources.Where(resource => resource.IsAdopted).Except(foreign).ToList();
+        var found = Graph.Resources.Where(resource => resource.Custom).Select(resource => stack.State.AsFound(resource.Urn)!);
+        var mend = new StackMend
+        {
+            Proved = proved.ConvertAll(resource => resource.Urn),
+            Forgotten = foreign.ConvertAll(resource => resource.Urn),
+            ForgottenTags = [.. StackTags.KeysOf(found).Except(note.OwnTags)],
+        };
+        await stack.MendAsync(mend, cancellation);
+
+        foreach (var resource in declared.Resources.IntersectBy(mend.Proved, each => each.Urn)) stack.Log.TellAdopted(resource);
+        foreach (var resource in foreign) stack.Log.Tell(resource.Name, "is left alone", $"nothing shows that {resource.Id} is ours");
+        return foreign;
+    }
+}

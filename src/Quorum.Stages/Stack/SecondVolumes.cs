@@ -1,0 +1,78 @@
+using Amazon.EC2;
+using Amazon.EC2.Model;
+using Quorum.Clients.Aws;
+using Quorum.Foundation;
+using Quorum.Provisioning;
+using Quorum.Rollout;
+using Quorum.Settings;
+using static Quorum.Clients.Aws.TaggedInstances;
+
+namespace Quorum.Stack;
+
+/// <summary>Finds slots whose tags are on several volumes. A running instance keeps its volume, but a new one cannot choose.</summary>
+internal sealed class SecondVolumes(IAmazonEC2 ec2, QuorumSettings settings, CancellationToken cancellation)
+{
+    private const string Unread = "The slots' volumes could not be read", Permissions = "ec2:DescribeInstances, ec2:DescribeVolumes";
+
+    public static string Untag(string volumes, QuorumSettings settings) =>
+        $"aws ec2 delete-tags --tags Key={SlotTag} --resources {volumes} --region {settings.Region}";
+
+    /// <returns>A warning for each such slot. A role that may not read the volumes gets none.</returns>
+    /// <exception cref="StageException">A slot does not run on the stack's volume.</exception>
+    public async Task<IEnumerable<string>> CheckAsync(ResourceGraph stack)
+    {
+        var found = await AwsFailures.OrElse(_ => [], () => FindAsync(stack));
+        var unused = found.FindAll(each => !each.Own.IsAttached() && stack.Named(DriftGuard.GroupOf(each.Slot)) is not null);
+        if (unused.Count > 0) throw Refusal("The plan was stopped before anything changed. A slot does not run on its volume", unused);
+
+        return found.Select(each => $"{each.Problem}. To fix that, {RemedyFor(each)}");
+    }
+
+    /// <exception cref="StageException">The goal replaces the instance of such a slot.</exception>
+    public async Task RequireNoneAsync(Goal goal, IInstancePort instances)
+    {
+        if (!goal.Refreshes) return;
+
+        var running = await AwsFailures.Explain(Unread, Permissions, () => instances.ReadAsync(goal, cancellation).AsTask());
+        await RequireNoneAsync([.. goal.Slots.Where((_, index) => running.BehindOf(index, goal) is not null).Select(slot => slot.Name)]);
+    }
+
+    /// <param name="slots">The slots whose instances are about to be terminated.</param>
+    public async Task RequireNoneAsync(IReadOnlyList<string> slots)
+    {
+        if (slots.Count == 0) return;
+
+        var found = await AwsFailures.Explain(Unread, Permissions, () => FindAsync(stack: null));
+        var affected = found.FindAll(each => slots.Contains(each.Slot));
+        if (affected.Count > 0) throw Refusal("No instance was replaced, because a slot would not come back", affected);
+    }
+
+    private async Task<List<Conflict>> FindAsync(ResourceGraph? stack) =>
+    [
+        .. from volume in await ec2.SlotVolumesAsync(settings.ClusterName, cancellation)
+           where volume.State?.Value is not ("deleting" or "deleted")
+           let slot = volume.Tags.Value(SlotTag)!
+           let isInTheStack = volume.VolumeId == stack?.Named(DriftGuard.VolumeOf(slot))?.Id
+           orderby isInTheStack descending, volume.IsAttached() descending, volume.CreateTime
+           group volume by slot into volumes
+           where volumes.Count() > 1
+           select new Conflict(volumes.Key, volumes.First(), [.. volumes.Skip(1)]),
+    ];
+
+    private StageException Refusal(string what, List<Conflict> conflicts) => new(
+        $"{what}:{string.Concat(conflicts.Select(each => $"{Environment.NewLine}  {each.Problem}"))}",
+        $"{string.Join('\n', conflicts.Select(RemedyFor))}\nthen {Advice.Again}");
+
+    // Without its tag, the volume with the newest data would be left behind at the next boot.
+    private string RemedyFor(Conflict conflict) => !conflict.Own.IsAttached() && conflict.Others.Exists(other => other.IsAttached())
+        ? $"if {conflict.Slot} runs on {conflict.OtherIds}, take an EBS snapshot of {conflict.Own.VolumeId} and delete that volume; "
+            + $"otherwise remove the tag: {Untag(conflict.OtherIds, settings)}"
+        : $"remove the tag: {Untag(conflict.OtherIds, settings)}";
+
+    private sealed record Conflict(string Slot, Volume Own, List<Volume> Others)
+    {
+        public string OtherIds => string.Join(' ', Others.Select(volume => volume.VolumeId));
+
+        public string Problem => $"besides {Own.VolumeId}, {OtherIds} also has the tags of {Slot}, so no new instance can start that slot";
+    }
+}

@@ -1,0 +1,33 @@
+using Quorum.Foundation;
+using Quorum.Provisioning;
+using Quorum.Settings;
+using Quorum.Stack.Balancer;
+using Quorum.Stack.Engines;
+using Quorum.Stack.Graph;
+
+namespace Quorum.Stack;
+
+/// <summary>All guards of an update that need no account. ProvisionInfra, its dry run, Plan and <c>Plan --since</c> ask them.</summary>
+internal static class UpdateGuards
+{
+    /// <summary>Those that no flag overrides come first, so that no flag is advised that would not help.</summary>
+    /// <exception cref="StageException">A guard stops the plan.</exception>
+    public static void Require(StackPlan plan, ResourceGraph stack, QuorumSettings settings)
+    {
+        FixedOptions.RequireKeyToStay(stack, settings.Infra);
+        FixedOptions.RequirePathToStay(plan.Steps);
+        new ZoneExchange(settings.Infra, StackZone.In(stack)).RequireRoom();
+        BalancerGuard.Require(plan.Steps, stack, settings.Consent);
+
+        var destroyed = plan.Steps.Where(step => DriftGuard.Destroys(step.Operation)).Concat(plan.Blocked);
+        var allowed = destroyed.Select(step => step.Name).Where(settings.Consent.Allows).ToList();
+        DriftGuard.Require(plan.Steps, allowed);
+        if (settings.Provision.AsDeployRole) DriftGuard.RequireNothingByHand(plan.Steps, settings.Profile);
+
+        var unnamed = plan.Blocked.Select(step => step.Name).Except(allowed).ToList();
+        if (unnamed.Count > 0)
+            throw new StageException(
+                $"The plan was stopped before anything changed. It would destroy what is protected: {Words.List(unnamed)}.",
+                $"if you mean it: {settings.Consent.Allowing(unnamed)}");
+    }
+}

@@ -1,0 +1,59 @@
+using System.Text.Json.Nodes;
+using Quorum.LocalCloud.Apply;
+using Quorum.Secrets;
+using Quorum.Stories.Stack.Company;
+
+namespace Quorum.Stories.Stack;
+
+/// <summary>After a failed update, release 1.3.0 saved a refresh of the whole stack. These are the states that it left.</summary>
+[FromNothing]
+public sealed class ReleasedRepairTests : CompanyStory
+{
+    [Fact]
+    public async Task Tag_ThatARefreshSavedAsOurs_StaysWhileTheTeamsFormerTagIsRemoved()
+    {
+        await Lab.MustAsync("ProvisionInfra");
+        foreach (var resource in Account.Graph.Resources.ToList()) AsSomebodyElse(resource, AddTheTeamsTag);
+        AsSomebodyElse(InTheAccount("es-a1-data"), inputs => inputs["tags"]!["Backup"] = "daily");
+        SaveARefresh();
+
+        var run = await Lab.MustAsync("ProvisionInfra");
+
+        Assert.Equal("daily", InTheAccount("es-a1-data").Tags().GetValueOrDefault("Backup"));
+        Assert.DoesNotContain("Owner", InTheAccount("es-a1-data").Tags().Keys);
+        Assert.Contains("tags of others: kept", run.Output);
+
+        static void AddTheTeamsTag(JsonObject inputs) => StackTrial.SetTag(inputs, "Owner", "search");
+    }
+
+    [Fact]
+    public async Task Key_ThatARefreshDroppedFromTheState_IsAdoptedOnceItIsRescued()
+    {
+        Set("kmsKey", "own");
+        await Lab.MustAsync("ProvisionInfra");
+        AsSomebodyElse(InTheAccount("key"), inputs => inputs[LookupArea.KeyState] = "PendingDeletion");
+        SaveARefresh(without: "key");
+
+        Assert.Contains("aws kms cancel-key-deletion", (await Lab.RunAsync("ProvisionInfra")).Output);
+        AsSomebodyElse(InTheAccount("key"), inputs => inputs.Remove(LookupArea.KeyState));
+        var advice = PrintedAdvice.First((await Lab.RunAsync("ProvisionInfra --dry-run")).Output)!;
+
+        Assert.Contains("key: adopted", (await Lab.MustAsync(advice.Commands[0])).Output);
+        Assert.Single(Account.Graph.OfType(ResourceTypes.Key));
+        Assert.Contains("nothing to change", (await Lab.MustAsync("ProvisionInfra")).Output);
+    }
+
+    private void SaveARefresh(string? without = null)
+    {
+        var file = Path.Combine(Lab.Copy.LocalFolder, "applied-graph.json");
+        var state = JsonNode.Parse(File.ReadAllText(file))!;
+        state["outputs"]!["quorumRelease"] = "1.3.0";
+
+        var resources = state["resources"]!.AsArray();
+        resources.RemoveAll(resource => $"{resource!["name"]}" == without);
+        foreach (var resource in resources.Where(each => (bool)each!["custom"]!))
+            resource!["inputs"] = Account.Find($"{resource["urn"]}")!.Inputs.DeepClone();
+
+        File.WriteAllText(file, state.ToJsonString());
+    }
+}
