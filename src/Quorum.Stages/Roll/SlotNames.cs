@@ -1,5 +1,6 @@
 using Amazon.Runtime;
 using Quorum.Clients.Aws;
+using Quorum.Cluster;
 using Quorum.Foundation;
 using Quorum.Infra.Components;
 using Quorum.Pipeline;
@@ -7,7 +8,7 @@ using Quorum.Provisioning;
 using Quorum.Stack.Graph;
 using static Quorum.Clients.Aws.TaggedInstances;
 
-namespace Quorum.Cluster;
+namespace Quorum.Roll;
 
 /// <summary>
 /// Writes the DNS names that running slots lack. An instance writes its name only at its first boot, so a hosted zone that was

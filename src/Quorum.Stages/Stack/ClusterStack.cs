@@ -41,7 +41,7 @@ internal sealed class ClusterStack : IDisposable
 
     private bool IsUnsettled => State.Pending.Count > 0
         || RepairNote.In(State.Graph) is not null
-        || Ownership.UnprovedIn(State, State.Graph, Settings.ClusterName).Count > 0;
+        || Ownership.UnsettledIn(State, Settings.ClusterName).Any();
 
     /// <exception cref="WrongStackException">It belongs to another cluster, or this cluster has another.</exception>
     public static async Task<ClusterStack> OpenAsync(

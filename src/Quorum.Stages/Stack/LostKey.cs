@@ -1,7 +1,6 @@
 using Amazon.KeyManagementService;
 using Amazon.KeyManagementService.Model;
 using Quorum.Clients.Aws;
-using Quorum.Declarations;
 using Quorum.Foundation;
 using Quorum.Provisioning;
 using Quorum.Rollout;

@@ -139,7 +139,7 @@ public sealed class ProvisionStage(
         using var stack = await ClusterStack.OpenAsync(Access, settings, writes: false, progress, cancellation);
         var looks = settings.Provision.Refresh;
         var strays = looks ? await new Strays(stack, cancellation).DecideAsync() : [];
-        strays.AddRange(Ownership.UnprovedIn(stack.State, stack.State.Graph, settings.ClusterName));
+        strays.AddRange(Ownership.UnsettledIn(stack.State, settings.ClusterName));
         foreach (var stray in strays) stack.Log.Tell(stray.Name, "would be adopted", $"if {stray.Id} exists and is this cluster's");
 
         settings = await KeptAsync(stack, cancellation);

@@ -21,7 +21,7 @@ internal sealed class SavedRefresh(ClusterStack stack, CancellationToken cancell
     /// <returns>The imported resources that belong to somebody else.</returns>
     public async Task<List<GraphResource>> SettleAsync(IReadOnlyList<GraphResource> adopted)
     {
-        var imported = Graph.Resources.Where(resource => resource.IsAdopted).Concat(adopted).Select(resource => resource.Urn);
+        var imported = Ownership.UnsettledIn(stack.State, stack.Settings.ClusterName).Concat(adopted).Select(resource => resource.Urn);
         var stale = _note.Stale.Where(urn => Graph.ByUrn(urn) is not null).Union(imported).ToList();
         var note = new RepairNote([], stale, [.. _note.OwnTags.Union(StackTags.KeysOf(adopted))]);
 
@@ -45,7 +45,7 @@ internal sealed class SavedRefresh(ClusterStack stack, CancellationToken cancell
         if (urns is not []) await stack.RefreshAsync(urns, cancellation);
 
         var foreign = Ownership.UnprovedIn(stack.State, declared, stack.Settings.ClusterName);
-        var proved = Graph.Resources.Where(resource => resource.IsAdopted).Except(foreign).ToList();
+        var proved = Graph.Resources.Where(resource => resource.IsAdopted && note.Stale.Contains(resource.Urn)).Except(foreign).ToList();
         var found = Graph.Resources.Where(resource => resource.Custom).Select(resource => stack.State.AsFound(resource.Urn)!);
         var mend = new StackMend
         {

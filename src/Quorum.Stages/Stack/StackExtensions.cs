@@ -14,8 +14,13 @@ internal static class StackExtensions
         /// <summary>Null for a local profile, which has its account to itself.</summary>
         public AccountFit? Fit => context.Settings.Cloud == CloudKind.Aws ? new(context.Settings, context.Aws.Ec2, context.Aws.Kms) : null;
 
-        public StackClients StackClients() =>
-            Quorum.Stack.StackClients.Of(context.Aws) with { HoldsClusterLock = context.Aws.Permit is not null };
+        public SharedExport StackExport => context.Part(() => new SharedExport());
+
+        public StackClients StackClients() => Quorum.Stack.StackClients.Of(context.Aws) with
+        {
+            HoldsClusterLock = context.Aws.Permit is not null,
+            Export = context.StackExport,
+        };
 
         /// <summary>Guards a command that makes something before ProvisionInfra has looked at the account.</summary>
         public Task RequireFitAsync(ResourceGraph? stack, IProgress<StageProgress> progress, CancellationToken cancellation) =>

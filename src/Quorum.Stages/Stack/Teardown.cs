@@ -86,6 +86,7 @@ internal sealed class Teardown(ClusterStack stack, IReadOnlyCollection<string> n
         var plan = announced with { Kept = kept.ConvertAll(resource => resource.Urn) };
         if (deleted.Count > 0) await DestroyAsync(plan.Kept, cancellation);
         if (kept.Count == 0) await stack.ForgetHomeAsync();
+        else await stack.NoteHomeAsync(cancellation);
 
         var outcome = StageOutcome.Changed(
             DestroyStage.Name,

@@ -78,6 +78,7 @@ public sealed class RecordedAnswerTests : PulumiTest
         await Assert.ThrowsAsync<StackException>(() => RunAsync());
 
         Assert.Equal(["refresh", "refresh", "refresh", "preview"], EngineRuns);
+        Assert.All(pulumi.Calls.Where(call => call.StartsWith("refresh")), call => Assert.Contains("--target", call));
         var mended = PulumiExport.Read(JsonElement.Parse(pulumi.State));
         Assert.Empty(mended.Pending);
         Assert.Equal(Lines(StateOf(6)), Lines(mended));
@@ -179,6 +180,17 @@ public sealed class RecordedAnswerTests : PulumiTest
 
         Assert.Equal("preview", EngineRuns.Last());
         Assert.Null(PulumiExport.Read(JsonElement.Parse(pulumi.State)).Graph.Named("role-task"));
+    }
+
+    [Fact]
+    public void Note_OfACreateWithASecret_KeepsOnlyThePlainInputs()
+    {
+        var inputs = JsonElement.Parse("""{"name":"a","value":{"4dabf18193072939515e22adb298388d":"1b47","plaintext":"hunter2"}}""");
+        var note = new RepairNote([StateOf(9).Graph.Named("logs")! with { Inputs = inputs }], [], []);
+
+        var mended = PulumiExport.Mend(JsonElement.Parse(pulumi.State), new() { Note = note }, DateTimeOffset.UnixEpoch);
+
+        Assert.Equal("""{"name":"a"}""", $"{PulumiExport.Read(JsonElement.Parse(mended)).PendingCreates.Single().Inputs}");
     }
 
     /// <summary>In a preview, whatever uses an output of a resource that is to be created counts as updated.</summary>

@@ -8,6 +8,18 @@ namespace Infra.Tests.Company;
 public sealed class ForeignTagTests : PulumiTest
 {
     [Fact]
+    public async Task Tag_ThatAFailedUpdateHasToldTheProviderToIgnore_StaysIgnored()
+    {
+        const string ignored = """{"keys":["Backup"],"keyPrefixes":["robot:"]}""";
+        var input = $"\"ignoreTags\":{JsonSerializer.Serialize(ignored)}";
+        pulumi.State = pulumi.State.Replace("\"allowedAccountIds\":", $"{input},\"allowedAccountIds\":");
+
+        await RunAsync();
+
+        Assert.Contains($"aws:ignoreTags={ignored}", pulumi.Calls.Last(call => call.StartsWith("config")));
+    }
+
+    [Fact]
     public async Task Tag_ThatARefreshFindsOnARole_IsIgnoredInAnUpdateThatDoesNotRefresh()
     {
         const string type = "aws:iam/role:Role";

@@ -79,6 +79,16 @@ public sealed class ChangedAccountTests : CompanyStory
     }
 
     [Fact]
+    public async Task SecondVolume_OfTheSlotOfADrill_KeepsItsInstance()
+    {
+        foreach (var slot in Lab.Settings.Infra.Slots) new VolumeByHand(Lab, slot.Name).Copy();
+        var tasks = await Lab.TasksAsync();
+
+        Assert.Contains("No instance was replaced", (await Lab.RunAsync("Drill --drill-kind instance")).Output);
+        Assert.Equal(tasks, await Lab.TasksAsync());
+    }
+
+    [Fact]
     public async Task SecondVolume_WhileNeitherIsAttached_StopsTheUpdate()
     {
         var second = new VolumeByHand(Lab, "es-a1").Copy();

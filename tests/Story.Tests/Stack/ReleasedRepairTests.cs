@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using Quorum.LocalCloud.Apply;
-using Quorum.Secrets;
 using Quorum.Stories.Stack.Company;
 
 namespace Quorum.Stories.Stack;

@@ -5,7 +5,6 @@ using Quorum.Models.Kernel;
 using Quorum.Provisioning;
 using Quorum.Stack;
 using Quorum.Stack.Finding;
-using Quorum.Stories.Stacks;
 
 namespace Quorum.Stories.Stack;
 

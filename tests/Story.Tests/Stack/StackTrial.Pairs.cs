@@ -1,10 +1,7 @@
 using System.Text.Json.Nodes;
 using Quorum.LocalCloud.Apply;
 using Quorum.Models.Kernel;
-using Quorum.Provisioning;
 using Quorum.Roll;
-using Quorum.Secrets;
-using Quorum.Stories.Stack;
 using Quorum.Testing.Machine;
 using static Quorum.Testing.PromiseBrokenException;
 

@@ -2,6 +2,7 @@ using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Roll;
 using Quorum.Rollout;
+using Quorum.Stack;
 
 namespace Quorum.Cluster.Records;
 

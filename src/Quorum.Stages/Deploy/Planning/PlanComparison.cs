@@ -1,7 +1,6 @@
 using System.Text.Json;
 using Quorum.Clients.Aws;
 using Quorum.Clients.Git;
-using Quorum.Cluster;
 using Quorum.Cluster.Slots;
 using Quorum.Foundation;
 using Quorum.History;

@@ -1,5 +1,4 @@
 using Pulumi.Automation;
-using Quorum.Declarations;
 using Quorum.Foundation;
 using Quorum.Infra;
 using Quorum.Input.Settings;

@@ -4,7 +4,6 @@ using Quorum.Foundation;
 using Quorum.Infra.Config;
 using Quorum.Provisioning;
 using Quorum.Settings;
-using Quorum.Smoke;
 using Quorum.Stack.Engines;
 using Quorum.Stack.Graph;
 

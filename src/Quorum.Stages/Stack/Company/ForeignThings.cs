@@ -7,7 +7,6 @@ using Quorum.Infra.Components;
 using Quorum.Infra.Kibana;
 using Quorum.Provisioning;
 using Quorum.Stack.Graph;
-using static Quorum.Clients.Aws.QueryCall;
 
 namespace Quorum.Stack.Company;
 

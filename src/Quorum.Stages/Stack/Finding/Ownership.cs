@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Quorum.Clients.Aws;
 using Quorum.Provisioning;
 using Quorum.Stack.Engines;
@@ -17,6 +18,13 @@ internal sealed class Ownership(ResourceGraph stack, string cluster)
         var ownership = new Ownership(state.Graph, cluster);
         var foundByName = state.Graph.Resources.Where(resource => resource.IsAdopted && Finders.ByName.ContainsKey(resource.Type));
         return [.. foundByName.Where(each => !ownership.IsProved(declared.ByUrn(each.Urn) ?? each, state.AsFound(each.Urn)!))];
+    }
+
+    /// <summary>Returns the adopted resources that need a refresh: the unproved ones, and those that were never read.</summary>
+    public static IEnumerable<GraphResource> UnsettledIn(StackState state, string cluster)
+    {
+        var unread = state.Graph.Resources.Where(each => each.IsAdopted && state.Outputs?[each.Urn].ValueKind != JsonValueKind.Object);
+        return unread.UnionBy(UnprovedIn(state, state.Graph, cluster), resource => resource.Urn);
     }
 
     /// <param name="declared">The resource as the program wants it.</param>

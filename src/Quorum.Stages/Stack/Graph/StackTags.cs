@@ -8,10 +8,17 @@ namespace Quorum.Stack.Graph;
 internal static class StackTags
 {
     /// <summary>Returns the keys and prefixes that the provider was told to ignore in the last update.</summary>
-    public static List<string> IgnoredBy(ResourceGraph stack) =>
-        Member(stack.Outputs, "ignoredTags") is { ValueKind: JsonValueKind.Array } keys
-            ? [.. keys.EnumerateArray().Select(key => $"{key}")]
-            : [];
+    /// <remarks>An update that fails may have saved the provider, and not the outputs.</remarks>
+    public static List<string> IgnoredBy(ResourceGraph stack)
+    {
+        var provider = stack.OfType("pulumi:providers:aws").FirstOrDefault(each => each.Name.Split('_')[0] == "default");
+        var ofProvider = $"{provider?.Input("ignoreTags")}" is ['{', ..] json ? JsonElement.Parse(json) : default;
+        var prefixes = Texts(ofProvider, "keyPrefixes").Select(prefix => $"{prefix}*");
+        return [.. Texts(stack.Outputs, "ignoredTags").Union(Texts(ofProvider, "keys")).Union(prefixes)];
+
+        static IEnumerable<string> Texts(JsonElement values, string name) =>
+            Member(values, name) is { ValueKind: JsonValueKind.Array } items ? items.EnumerateArray().Select(item => $"{item}") : [];
+    }
 
     /// <param name="values">A resource's inputs or outputs. An Auto Scaling group has its tags as a list.</param>
     public static IEnumerable<string> KeysIn(JsonElement values) => Member(values, "tags") switch
