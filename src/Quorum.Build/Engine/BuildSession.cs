@@ -34,7 +34,7 @@ internal sealed class BuildSession
     private Command? _running;
 
     /// <param name="everything">Shows each item of each stage, as <c>--verbosity verbose</c> asks.</param>
-    public BuildSession(QuorumSettings settings, BuildInput input, IReadOnlyList<Command> plan, bool everything)
+    public BuildSession(QuorumSettings settings, BuildInput input, IReadOnlyList<Command> plan, bool everything, bool hasOwnTargets)
     {
         Commands = new(input);
         _hasView = plan.Any(command => command.IsView);
@@ -42,6 +42,7 @@ internal sealed class BuildSession
         _runner = new(settings, SystemClock.Instance, plan, _display)
         {
             DryRun = input.IsOn(nameof(IClusterParameters.DryRun)),
+            HasOtherTargets = hasOwnTargets,
         };
         _signals =
         [

@@ -65,7 +65,8 @@ internal sealed class QuorumRun(NukeBuild build, BuildInput input)
             if (!input.IsOn(nameof(IClusterParameters.DryRun))) JitProfile.Keep();
 
             if (MeansThePresentCluster(executionPlan)) settings = LocalClusterName.Adopt(settings);
-            _session = new BuildSession(LocalCloudProcess.Locate(settings), input, commands, everything);
+            var hasOwnTargets = targets.Any(own.Contains);
+            _session = new BuildSession(LocalCloudProcess.Locate(settings), input, commands, everything, hasOwnTargets);
         }
         catch (StageException error)
         {

@@ -149,7 +149,7 @@ public sealed class RollDriver(RollWorld world, Policy policy)
     private async ValueTask<Decision> EndAsync(Decision end)
     {
         // Whoever took the lock cleans up with everything else.
-        var triesLeft = end.Why?.Name == HaltReason.LockLostName ? 0 : CleaningTries;
+        var triesLeft = end.Why?.Name == HaltReason.LockLostName || FoundNothingToDo(end) ? 0 : CleaningTries;
         for (; triesLeft > 0; triesLeft--)
         {
             try
@@ -176,6 +176,10 @@ public sealed class RollDriver(RollWorld world, Policy policy)
         _last = await _actions.NoteEndAsync(_last, end);
         return end;
     }
+
+    /// <summary>Such a roll has just observed the cluster, and has changed nothing since.</summary>
+    private bool FoundNothingToDo(Decision end) =>
+        end.Kind == DecisionKind.Complete && _actions.Count == 0 && Decider.CleanUp(_last, _actions.Goal, policy) is null;
 
     /// <summary>
     /// The lock is proven before anything that cannot be undone, and before any action after failed heartbeats. Otherwise it is proven

@@ -171,7 +171,7 @@ internal sealed class ClusterConnections(StageContext context, InfraOutputs infr
             context.Aws.Ssm,
             toBalancer ? Bastion.FindBastionAsync : Bastion.FindAsync,
             options,
-            context.Clock,
+            context.PlainClock,
             Bastion.IsSilent);
     }
 

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Quorum.Clients.Sharing;
 using Quorum.Cluster;
 using Quorum.Cluster.Security;
 using Quorum.Cluster.Slots;
@@ -15,7 +16,6 @@ namespace Quorum.Pipeline;
 public sealed partial class ProvisionedCluster(StageContext context, InfraOutputs infra)
 {
     private readonly ConcurrentDictionary<(ClusterLogin?, string), ElasticsearchClient> _clients = [];
-    private bool _hasFormed;
 
     public InfraOutputs Infra { get; } = infra;
 
@@ -41,13 +41,8 @@ public sealed partial class ProvisionedCluster(StageContext context, InfraOutput
     public ValueTask<IReadOnlyList<Uri>> NodesAsync(CancellationToken cancellation) => Site.NodesAsync(cancellation);
 
     /// <summary>True once the cluster has elected its first master.</summary>
-    public async Task<bool> HasFormedAsync(CancellationToken cancellation)
-    {
-        if (_hasFormed) return true;
-
-        _hasFormed = await Site.Store.ReadBootstrappedAsync(cancellation) is not null;
-        return _hasFormed;
-    }
+    public async Task<bool> HasFormedAsync(CancellationToken cancellation) =>
+        await Site.Store.ReadBootstrappedAsync(cancellation) is not null;
 
     /// <summary>Returns the login for this use, or null when the cluster has no security.</summary>
     public Task<ClusterLogin?> LoginAsync(ClusterUse use, CancellationToken cancellation) =>
@@ -106,16 +101,20 @@ public sealed partial class ProvisionedCluster(StageContext context, InfraOutput
     /// <returns>Null when it answers, and when it has not formed yet.</returns>
     public Task<string?> WhyAwayAsync(CancellationToken cancellation) => WhyAwayAsync(ClusterUse.Deploy, cancellation);
 
-    internal async Task<string?> WhyAwayAsync(ClusterUse use, CancellationToken cancellation)
-    {
-        if (!await HasFormedAsync(cancellation)) return null;
+    internal async Task<string?> WhyAwayAsync(ClusterUse use, CancellationToken cancellation) =>
+        (await SurveyAsync(use, cancellation)).WhyAway;
 
-        var nodes = await NodesAsync(cancellation);
-        if (nodes is []) return "no slot has an instance";
+    /// <summary>Asks the nodes whether they have a master, and how many of them are in its cluster.</summary>
+    internal Task<(string? WhyAway, int Members)> SurveyAsync(ClusterUse use, CancellationToken cancellation) =>
+        context.Facts.ReadAsync<(string?, int)>(new(Topic.Conclusion, (this, use)), async () =>
+        {
+            if (!await HasFormedAsync(cancellation)) return (null, 0);
+            if (await NodesAsync(cancellation) is []) return ("no slot has an instance", 0);
 
-        var client = await ClientAsync(use, cancellation);
-        return await client.WhyAwayAsync(cancellation);
-    }
+            var client = await ClientAsync(use, cancellation);
+            var survey = await client.SurveyAsync(cancellation);
+            return (survey.WhyAway, survey.Member?.Knows ?? 0);
+        }, cancellation);
 
     /// <summary>Reads the last lines that the slots' containers wrote within the hour. It changes nothing.</summary>
     /// <param name="slot">Null for all slots.</param>

@@ -82,7 +82,7 @@ internal sealed record PushToEcrCommand : Command
         var sbomFile = await SaveSbomAsync(settings, sbom, run.Cancellation);
         if (await Sbom.AttachAsync(registry, digest, sbom, run.Cancellation)) done.Add("SBOM attached");
 
-        var released = await retention.ReleaseAsync(digest, run.Context.DeployedImages.DigestsAsync, run.Cancellation);
+        var released = await retention.ReleaseAsync(digest, InUseAsync, run.Cancellation);
         if (released.Count > 0) done.Add($"{released.Count} images no longer kept");
 
         var pushed = new PushedImage(uri, built.Tag, digest);
@@ -92,6 +92,12 @@ internal sealed record PushToEcrCommand : Command
             ? StageOutcome.Unchanged(Name, InRegistry, facts)
             : StageOutcome.Changed(Name, string.Join("; ", done), facts);
         return new(outcome, pushed);
+
+        Task<IReadOnlyCollection<string>?> InUseAsync(CancellationToken cancellation)
+        {
+            run.Context.Facts.Discard();
+            return run.Context.DeployedImages.DigestsAsync(cancellation);
+        }
     }
 
     /// <returns>The file's path from the repository's root.</returns>

@@ -22,6 +22,8 @@ namespace Quorum.Destroying;
 /// <param name="Confirm">The cluster's name, where nobody can be asked for it.</param>
 internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
 {
+    public override bool SharesFacts => false;
+
     public override Effect Effect => Effect.ChangesStack;
 
     public override bool TakesAllow => true;

@@ -47,6 +47,9 @@ internal sealed class CommandRunner : IAsyncDisposable
     /// <summary>Nothing may change: each command only says what it would do.</summary>
     public bool DryRun { get; init; }
 
+    /// <summary>A team's own targets run between the commands. They may change anything, so the commands share no facts.</summary>
+    public bool HasOtherTargets { get; init; }
+
     public StageContext Context { get; private set; }
 
     public RunResults Results { get; init; } = new();
@@ -105,7 +108,7 @@ internal sealed class CommandRunner : IAsyncDisposable
 
         await DisposeAsync();
         _adoptedSettings = found;
-        Context = new(found, Context.Clock);
+        Context = new(found, Context.PlainClock);
         Results.Found = null;
     }
 
@@ -116,6 +119,8 @@ internal sealed class CommandRunner : IAsyncDisposable
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(interrupt, lockLost);
         var run = new CommandRun(Context, Results, output, stop.Token);
         if (_ownsContext) Context.Say = output.Say;
+        if (!_ownsContext || HasOtherTargets || !command.SharesFacts) Context.Facts.Discard();
+        Context.Facts.AreShared = command.SharesFacts;
 
         try
         {
@@ -133,6 +138,10 @@ internal sealed class CommandRunner : IAsyncDisposable
             Results.KeepEvidenceOf(failure);
             _failure = failure;
             throw;
+        }
+        finally
+        {
+            Context.Facts.AreShared = false;
         }
     }
 

@@ -19,6 +19,7 @@ internal sealed class ImageUpload(
     /// <param name="done">Gets a few words for each thing that was pushed.</param>
     public async Task<ImageDetail> RunAsync(List<string> done)
     {
+        using var writing = run.Context.Facts.SuspendForAWriter();
         if (built.Digest is not null)
         {
             throw new StageException(

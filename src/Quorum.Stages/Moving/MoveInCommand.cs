@@ -19,6 +19,8 @@ internal sealed record MoveInCommand(
     string? Confirm)
     : Command
 {
+    public override bool SharesFacts => false;
+
     public override Effect Effect => Effect.ChangesCluster;
 
     public override string Example => "--move-from my-backups/prod/ --move-indices books";

@@ -30,6 +30,8 @@ internal sealed record RestoreDataCommand(
     bool RestoreReplace = false)
     : Command
 {
+    public override bool SharesFacts => false;
+
     public override Effect Effect => Effect.ChangesCluster;
 
     public override string Example => "--restore-indices books --restore-prefix restored-";

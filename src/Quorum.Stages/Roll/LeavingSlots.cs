@@ -69,6 +69,7 @@ internal sealed class LeavingSlots(StageContext context)
     public async Task<ProvisionedCluster> RemoveAsync(
         ProvisionedCluster cluster, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
+        context.Facts.Discard();
         var emptied = Names(cluster.Infra);
         var without = emptied.Count > 0 ? $" without {Words.List(emptied)}" : "";
         progress.Report(new("reshape", $"update infra/{without}"));

@@ -135,8 +135,13 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
         ProofResult? proved = null;
         try
         {
-            await cluster.InterruptedReplacement.FinishAsync(cancellation);
-            await drive();
+            // The roll decides only on what it has just observed.
+            using (context.Facts.Suspend())
+            {
+                await cluster.InterruptedReplacement.FinishAsync(cancellation);
+                await drive();
+            }
+
 
             var instances = new SlotsWithoutInstance(context, cluster.Infra);
             report = history.Report();

@@ -26,7 +26,8 @@ internal sealed class StackUpdate(StageContext context, IProgress<StageProgress>
     {
         var settings = await context.StackSettingsAsync(cancellation);
         var held = new HeldVolumes(context);
-        var stage = context.Provisioning(CheckOf(guard), held.After(keep), BeforeUpdateAsync);
+        IDisposable? writing = null;
+        var stage = context.Provisioning(CheckOf(guard), held.After(keep), BeginWritingAsync);
 
         context.IsUpdatingTheStack = true;
         try
@@ -41,7 +42,14 @@ internal sealed class StackUpdate(StageContext context, IProgress<StageProgress>
         }
         finally
         {
+            writing?.Dispose();
             context.IsUpdatingTheStack = false;
+        }
+
+        Task BeginWritingAsync(IReadOnlyCollection<PlannedStep> plan, CancellationToken stop)
+        {
+            writing ??= context.Facts.SuspendForAWriter();
+            return BeforeUpdateAsync(plan, stop);
         }
 
         async Task<ProvisionResult> UpdateAsync()
@@ -93,6 +101,7 @@ internal sealed class StackUpdate(StageContext context, IProgress<StageProgress>
 
     private PlanCheck CheckOf(SlotGuard guard) => async (plan, cancellation) =>
     {
+        if (plan.Any(step => step.Operation is OperationType.Delete or OperationType.Replace)) context.Facts.Discard();
         await guard.RequireAsync(plan, cancellation);
 
         // The local profile has an account to itself, so it needs no check of the quota.

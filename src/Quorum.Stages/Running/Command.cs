@@ -33,6 +33,11 @@ internal abstract record Command
     /// <summary>The command takes nodes down outside a roll. So it begins only with the time to bring them back.</summary>
     public virtual bool StopsNodes => false;
 
+    /// <summary>
+    /// The command may use what the run has already read. A command whose purpose is to stop or to delete reads everything afresh.
+    /// </summary>
+    public virtual bool SharesFacts => !StopsNodes;
+
     /// <summary>Its guards take the names of <c>--allow</c>. The last such command of a run tells those that none has needed.</summary>
     public virtual bool TakesAllow => DeploysAs is nameof(Advice.ProvisionInfra) or "RollService";
 

@@ -3,6 +3,7 @@ using Quorum.Aws;
 using Quorum.Clients.Access;
 using Quorum.Clients.Aws;
 using Quorum.Clients.Local;
+using Quorum.Clients.Sharing;
 using Quorum.Foundation;
 using Quorum.Local;
 using Quorum.Running;
@@ -22,7 +23,12 @@ public sealed partial class StageContext(QuorumSettings settings, IClock clock) 
     public QuorumSettings Settings { get; private set; } =
         settings ?? throw new ArgumentNullException(nameof(settings));
 
-    public IClock Clock { get; } = clock;
+    public IClock Clock => field ??= new PollingClock(clock, () => Facts);
+
+    /// <summary>For pauses that are no polls of the cluster, such as those for the answer to one request.</summary>
+    internal IClock PlainClock => clock;
+
+    internal Facts Facts => Aws.Facts;
 
     public AwsClients Aws { get; internal init; } = new(settings);
 
@@ -31,7 +37,7 @@ public sealed partial class StageContext(QuorumSettings settings, IClock clock) 
 
     /// <summary>The tunnels outlive a command, and end with the run.</summary>
     internal SessionTunnels Tunnels => LazyInitializer.EnsureInitialized(
-        ref _tunnels, () => new(Aws.Ssm, Bastion, SessionPlugin.For(Settings), Settings.ClusterName, Clock));
+        ref _tunnels, () => new(Aws.Ssm, Bastion, SessionPlugin.For(Settings), Settings.ClusterName, PlainClock));
 
     /// <summary>Shows a line to a person at once. It never goes into a command's data.</summary>
     internal Action<string> Say { get; set; } = line => Console.Error.WriteLine(line);

@@ -45,6 +45,7 @@ internal sealed class KeystoreCleanup(ProvisionedCluster cluster)
 
     private async Task<HashSet<string>> NeededAsync(CancellationToken cancellation)
     {
+        cluster.Context.Facts.Discard();
         var containers = await LostParameters.ContainersAsync(cluster.Context, cancellation);
         return [.. containers.SelectMany(container => container.Secrets ?? []).Select(LostParameters.NameOf)];
     }

@@ -91,12 +91,13 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
     }
 
     /// <summary>
-    /// Refuses slots that a roll would restart and then wait for in vain. The logs are read first, so a healthy cluster
-    /// gets no request.
+    /// Refuses slots that a roll would restart and then wait for in vain.
     /// </summary>
     /// <exception cref="StageException">A node is on another cluster's data, or the quorum is lost.</exception>
     public async Task RequireOwnDataAsync(CancellationToken cancellation)
     {
+        if (await AreAllJoinedAsync(ClusterUse.Deploy, cancellation)) return;
+
         var anyFindsNoMaster = await AwsFailures.OrElse(_ => false, () => AnyFindsNoMasterAsync(cancellation));
         if (!anyFindsNoMaster) return;
 
@@ -278,6 +279,19 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
             .ToHashSet();
         var masters = expected.Slots.Where(slot => slot.MasterEligible).ToList();
         return masters.Count(slot => running.Contains(slot.Name)) * 2 > masters.Count;
+    }
+
+    private async Task<bool> AreAllJoinedAsync(ClusterUse use, CancellationToken cancellation)
+    {
+        try
+        {
+            return (await cluster.SurveyAsync(use, cancellation)).Members >= cluster.Infra.Slots.Count;
+        }
+        catch (Exception e) when (e is ElasticsearchException or StageException or TransientPortException or RefusedPortException)
+        {
+            // Nodes without a master refuse every login, but their logs still say what is wrong.
+            return false;
+        }
     }
 
     private async Task<bool> IsRedAsync(CancellationToken cancellation)

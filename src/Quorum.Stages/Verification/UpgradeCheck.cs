@@ -10,13 +10,10 @@ namespace Quorum.Pipeline;
 
 /// <summary>
 /// Refuses a version change that the cluster does not survive. Every stage and every preview asks here, so that none promises what another
-/// refuses. Looks once per run.
+/// refuses.
 /// </summary>
 public sealed class UpgradeCheck(StageContext context)
 {
-    private IReadOnlyList<string>? _running;
-    private bool _areOfKeptVolumes;
-
     private string Wanted => context.Settings.ElasticsearchVersion;
 
     /// <summary>The version alone: needs no cluster, so it is also asked of an embedded AWS that does not run.</summary>
@@ -28,9 +25,9 @@ public sealed class UpgradeCheck(StageContext context)
     /// <exception cref="StageException">The step is refused.</exception>
     public async Task<KeyValuePair<string, string>> RequireAsync(CancellationToken cancellation)
     {
-        var running = await RunningAsync(cancellation);
+        var (running, areKept) = await ReadAsync(cancellation);
         var allowed = context.Settings.KnownVersions.Require(running, Wanted, context.Settings.AllowVersions);
-        RequireASnapshotToBePossible(running);
+        if (areKept) RequireASnapshotToBePossible(running);
 
         var byName = allowed.Count == 0 ? "" : $", allowed by name: {string.Join(", ", allowed)}";
         return new("upgrade", $"{(running.Count == 0 ? "none runs" : string.Join(" and ", running))} → {Wanted}{byName}");
@@ -92,21 +89,20 @@ public sealed class UpgradeCheck(StageContext context)
     }
 
     /// <summary>Returns the versions that the slots run. After a <c>Destroy</c>, those that wrote the kept volumes count.</summary>
-    internal async Task<IReadOnlyList<string>> RunningAsync(CancellationToken cancellation)
+    internal async Task<IReadOnlyList<string>> RunningAsync(CancellationToken cancellation) => (await ReadAsync(cancellation)).Versions;
+
+    private async Task<(IReadOnlyList<string> Versions, bool AreKept)> ReadAsync(CancellationToken cancellation)
     {
-        if (_running is not null) return _running;
-
         var running = await context.DeployedImages.VersionsAsync(cancellation);
-        if (running.Count > 0) return _running = running;
+        if (running.Count > 0) return (running, false);
 
-        _areOfKeptVolumes = true;
-        return _running = (await context.Deployed.ReadAsync(cancellation)).KeptVersions ?? [];
+        return ((await context.Deployed.ReadAsync(cancellation)).KeptVersions ?? [], true);
     }
 
     private void RequireASnapshotToBePossible(IReadOnlyList<string> versions)
     {
         var isSkipped = context.Settings.SkipRules.Contains(SkippableRules.SnapshotBeforeUpgrade);
-        if (!_areOfKeptVolumes || isSkipped || versions is not [var kept] || kept == Wanted) return;
+        if (isSkipped || versions is not [var kept] || kept == Wanted) return;
 
         throw new StageException(
             $"The kept volumes have the data of Elasticsearch {kept}. {Wanted} would change them without a snapshot, because no node runs.",

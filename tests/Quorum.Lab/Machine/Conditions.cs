@@ -94,7 +94,11 @@ internal sealed class Conditions(VirtualClock clock)
 
         var isToANode = request.RequestUri!.Port == TaskDefinitionSpec.HttpPort;
         var read = answer.Content.Headers.ContentLength ?? 0;
-        Exchanges?.Add(new(OperationOf(request, body) ?? $"{request.Method} {request.RequestUri.AbsolutePath}", body.Length, read));
+        Exchanges?.Add(new(OperationOf(request, body) ?? $"{request.Method} {request.RequestUri.AbsolutePath}", body.Length, read)
+        {
+            Node = isToANode ? request.RequestUri.Host : null,
+            Question = Write.Of(request, body) is null ? request.RequestUri.Query + Encoding.UTF8.GetString(body) : null,
+        });
         if (!isToANode || TunnelRate is not { } rate || body.Length + read < LeastDelayed) return;
 
         _tunnelFreeAt = (_tunnelFreeAt > clock.Now ? _tunnelFreeAt : clock.Now) + TimeSpan.FromSeconds((double)(body.Length + read) / rate);
@@ -115,4 +119,11 @@ internal sealed class Conditions(VirtualClock clock)
 }
 
 /// <param name="Call">AWS's operation, or a method and a path.</param>
-internal sealed record Exchanged(string Call, long Sent, long Read);
+internal sealed record Exchanged(string Call, long Sent, long Read)
+{
+    /// <summary>It is null for a call to AWS.</summary>
+    public string? Node { get; init; }
+
+    /// <summary>The query and the body of a read. It is null for a write, whose body may hold a secret.</summary>
+    public string? Question { get; init; }
+}

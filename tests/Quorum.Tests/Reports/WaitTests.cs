@@ -72,8 +72,8 @@ public sealed class WaitTests
         string[] known =
         [
             "AwsPace", "BastionProof", "DrillExercise", "ElasticsearchAdapter", "ElasticsearchTransport", "IClock", "MemberFinder",
-            "ProofClients", "PulumiUpdates", "RequestQueue", "ReshapeDriver", "RollActions.Reading", "RollDriver", "RollLock", "RunCommand",
-            "SessionTunnels", "SsmAccess", "StatusView", "Wait", "WipeSlotCommand",
+            "PollingClock", "ProofClients", "PulumiUpdates", "RequestQueue", "ReshapeDriver", "RollActions.Reading", "RollDriver",
+            "RollLock", "RunCommand", "SessionTunnels", "SsmAccess", "StatusView", "Wait", "WipeSlotCommand",
         ];
 
         var pausing = Directory.EnumerateFiles(Path.Combine(Repository.Root, "src"), "*.cs", SearchOption.AllDirectories)

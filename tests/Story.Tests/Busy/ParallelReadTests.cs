@@ -32,9 +32,9 @@ public sealed class ParallelReadTests : Story
         string[] locked =
         [
             "AwsClients._made", "BastionLookup._silent", "ClusterConnections._shared", "SessionTunnels._hosts", "SessionTunnels._started",
-            "TunnelOutages._hosts",
+            "TunnelOutages._hosts", "Facts._known",
         ];
-        string[] replacedButNeverChanged = ["EcsAdapter._readySlots", "EcsClusterReader._stoppedTasks", "RollSite._addresses"];
+        string[] replacedButNeverChanged = ["EcsClusterReader._stoppedTasks"];
         string[] notUsedByReads = ["SettingsOrigin.UsedConsent", "StageContext.ListedRemovals"];
 
         var plain = PlainCollectionsIn(typeof(ProvisionedCluster), seen: []);

@@ -19,9 +19,11 @@ public sealed class CompatibilityTests : Story
 {
     private static readonly SynchronousProgress<StageProgress> Quiet = Lab.Quiet;
 
+    /// <summary>The files that hold only some members of a class are left out. The tests of the architecture check those.</summary>
     private static readonly string[] Released =
     [
         .. Directory.EnumerateFiles(Path.Combine(ProcessRun.Repository, "src", "Quorum.Stages", "Compatibility"))
+            .Where(file => !file.EndsWith(".Released.cs", StringComparison.Ordinal))
             .Select(file => $"Quorum.Pipeline.{Path.GetFileNameWithoutExtension(file)}"),
     ];
 

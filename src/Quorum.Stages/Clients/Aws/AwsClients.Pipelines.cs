@@ -11,19 +11,22 @@ using Amazon.SimpleSystemsManagement.Model;
 using Quorum.Clients.Aws;
 using Quorum.Clients.Aws.Pacing;
 using Quorum.Clients.Changes;
+using Quorum.Clients.Sharing;
 
 namespace Quorum.Aws;
 
-// This part says what each client of the SDK does around its calls.
+// This part says what each client of the SDK does around its calls. A client of another role shares no facts, because
+// it is there to show what that role may read.
 public sealed partial class AwsClients
 {
     // All calls that we make to STS, S3, KMS and EC2 may be repeated.
-    private sealed class StsClient(AmazonSecurityTokenServiceConfig config, AwsPace pace) : AmazonSecurityTokenServiceClient(config)
+    private sealed class StsClient(AmazonSecurityTokenServiceConfig config, AwsClients aws) : AmazonSecurityTokenServiceClient(config)
     {
         protected override void CustomizeRuntimePipeline(RuntimePipeline pipeline)
         {
             base.CustomizeRuntimePipeline(pipeline);
-            PacedRetries.AddTo(pipeline, Config, pace);
+            PacedRetries.AddTo(pipeline, Config, aws._pace);
+            pipeline.AddHandler(new SharedReads(aws.Facts));
         }
     }
 
@@ -45,46 +48,49 @@ public sealed partial class AwsClients
         }
     }
 
-    private sealed class Ec2Client(AmazonEC2Config config, AwsPace pace, ChangeWatch changes, CallPermit permit)
+    private sealed class Ec2Client(AmazonEC2Config config, AwsClients aws)
         : AmazonEC2Client(config)
     {
         protected override void CustomizeRuntimePipeline(RuntimePipeline pipeline)
         {
             base.CustomizeRuntimePipeline(pipeline);
-            PacedRetries.AddTo(pipeline, Config, pace);
-            LockFence.AddTo(pipeline, permit);
-            pipeline.AddHandler(new AwsChanges(changes));
+            PacedRetries.AddTo(pipeline, Config, aws._pace);
+            LockFence.AddTo(pipeline, aws.PermitAsync);
+            pipeline.AddHandler(new AwsChanges(aws.Changes));
+            pipeline.AddHandler(new SharedReads(aws.Facts));
         }
     }
 
-    private sealed class EcsClient(AmazonECSConfig config, AwsPace pace, ChangeWatch changes, TeamTags tags, CallPermit permit)
+    private sealed class EcsClient(AmazonECSConfig config, AwsClients aws)
         : AmazonECSClient(config)
     {
         protected override void CustomizeRuntimePipeline(RuntimePipeline pipeline)
         {
             base.CustomizeRuntimePipeline(pipeline);
-            PacedRetries.AddTo(pipeline, Config, pace);
-            LockFence.AddTo(pipeline, permit);
+            PacedRetries.AddTo(pipeline, Config, aws._pace);
+            LockFence.AddTo(pipeline, aws.PermitAsync);
             SafeRetries.AddTo(pipeline);
-            pipeline.AddHandler(tags);
-            pipeline.AddHandler(new AwsChanges(changes));
+            pipeline.AddHandler(aws.NewTags());
+            pipeline.AddHandler(new AwsChanges(aws.Changes));
+            pipeline.AddHandler(new SharedReads(aws.Facts));
         }
     }
 
-    private sealed class EcrClient(AmazonECRConfig config, AwsPace pace, ChangeWatch changes, TeamTags tags)
+    private sealed class EcrClient(AmazonECRConfig config, AwsClients aws, Facts? facts)
         : AmazonECRClient(config)
     {
         protected override void CustomizeRuntimePipeline(RuntimePipeline pipeline)
         {
             base.CustomizeRuntimePipeline(pipeline);
-            PacedRetries.AddTo(pipeline, Config, pace);
+            PacedRetries.AddTo(pipeline, Config, aws._pace);
             SafeRetries.AddTo(pipeline);
-            pipeline.AddHandler(tags);
-            pipeline.AddHandler(new AwsChanges(changes));
+            pipeline.AddHandler(aws.NewTags());
+            pipeline.AddHandler(new AwsChanges(aws.Changes));
+            if (facts is not null) pipeline.AddHandler(new SharedReads(facts));
         }
     }
 
-    private sealed class SsmClient(AmazonSimpleSystemsManagementConfig config, AwsPace pace, ChangeWatch changes, TeamTags tags)
+    private sealed class SsmClient(AmazonSimpleSystemsManagementConfig config, AwsClients aws, TeamTags tags, Facts? facts)
         : AmazonSimpleSystemsManagementClient(config)
     {
         public override Task<PutParameterResponse> PutParameterAsync(
@@ -94,9 +100,10 @@ public sealed partial class AwsClients
         protected override void CustomizeRuntimePipeline(RuntimePipeline pipeline)
         {
             base.CustomizeRuntimePipeline(pipeline);
-            PacedRetries.AddTo(pipeline, Config, pace);
+            PacedRetries.AddTo(pipeline, Config, aws._pace);
             SafeRetries.AddTo(pipeline);
-            pipeline.AddHandler(new AwsChanges(changes));
+            pipeline.AddHandler(new AwsChanges(aws.Changes));
+            if (facts is not null) pipeline.AddHandler(new SharedReads(facts));
         }
     }
 

@@ -12,6 +12,7 @@ using Quorum.Clients.Aws;
 using Quorum.Clients.Aws.Pacing;
 using Quorum.Clients.Changes;
 using Quorum.Clients.Internet;
+using Quorum.Clients.Sharing;
 using Quorum.Settings;
 
 namespace Quorum.Aws;
@@ -47,20 +48,23 @@ public sealed partial class AwsClients : IDisposable
     /// <summary>The clients of AWS and of Elasticsearch announce their writes here.</summary>
     internal ChangeWatch Changes { get; } = new();
 
+    /// <summary>What the run has read through these clients.</summary>
+    internal Facts Facts { get; } = new(() => Wire.Clock.Now, MayPass);
+
     /// <summary>Is set while a run holds the cluster's lock.</summary>
     internal CallPermit? Permit { get; set; }
 
-    public IAmazonECS Ecs => Once(ref _ecs, () => new EcsClient(Fenced(new AmazonECSConfig()), _pace, Changes, NewTags(), PermitAsync));
+    public IAmazonECS Ecs => Once(ref _ecs, () => new EcsClient(Fenced(new AmazonECSConfig()), this));
 
-    public IAmazonECR Ecr => Once(ref _ecr, () => new EcrClient(At(new AmazonECRConfig()), _pace, Changes, NewTags()));
+    public IAmazonECR Ecr => Once(ref _ecr, () => new EcrClient(At(new AmazonECRConfig()), this, Facts));
 
-    public IAmazonEC2 Ec2 => Once(ref _ec2, () => new Ec2Client(Fenced(new AmazonEC2Config()), _pace, Changes, PermitAsync));
+    public IAmazonEC2 Ec2 => Once(ref _ec2, () => new Ec2Client(Fenced(new AmazonEC2Config()), this));
 
     public IAmazonSimpleSystemsManagement Ssm =>
-        Once(ref _ssm, () => new SsmClient(At(new AmazonSimpleSystemsManagementConfig()), _pace, Changes, NewTags()));
+        Once(ref _ssm, () => new SsmClient(At(new AmazonSimpleSystemsManagementConfig()), this, NewTags(), Facts));
 
     public IAmazonSecurityTokenService Sts =>
-        Once(ref _sts, () => new StsClient(At(new AmazonSecurityTokenServiceConfig()), _pace));
+        Once(ref _sts, () => new StsClient(At(new AmazonSecurityTokenServiceConfig()), this));
 
     public IAmazonCloudWatchLogs Logs => Once(ref _logs, () => new LogsClient(At(new AmazonCloudWatchLogsConfig()), _pace));
 
@@ -82,29 +86,30 @@ public sealed partial class AwsClients : IDisposable
 
     /// <summary>Clients with the rights of an assumed role. The caller disposes of them.</summary>
     public RoleClients As(AWSCredentials role) => new(
-        new EcrClient(At(new AmazonECRConfig(), role), _pace, Changes, NewTags()),
-        new SsmClient(At(new AmazonSimpleSystemsManagementConfig(), role), _pace, Changes, NewTags()),
+        new EcrClient(At(new AmazonECRConfig(), role), this, facts: null),
+        new SsmClient(At(new AmazonSimpleSystemsManagementConfig(), role), this, NewTags(), facts: null),
         new LogsClient(At(new AmazonCloudWatchLogsConfig(), role), _pace));
 
     /// <summary>For a service whose SDK package a feed may lack. It has the service's address, and the caller disposes of it.</summary>
     /// <param name="service">The first part of its host's name, which is also its name in a signature.</param>
-    internal HttpClient Signed(string service) => Signed(service, check: null);
+    internal HttpClient Signed(string service) => Signed(service, check: null, writes: false);
 
     /// <summary>Such a client for one change. The change is announced first, and is not sent once the lock may have expired.</summary>
     internal async Task<HttpClient> SignedForAChangeAsync(string service)
     {
         await Changes.AnnounceAsync(Change.Lasts);
-        return Signed(service, await PermitAsync());
+        return Signed(service, await PermitAsync(), writes: true);
     }
 
-    private HttpClient Signed(string service, Action? check)
+    private HttpClient Signed(string service, Action? check, bool writes)
     {
         var isLocal = _settings.Cloud == CloudKind.Local;
         var key = Role ?? (isLocal ? LocalCredentials : _user);
         var wire = Wire.Through(CaBundle.Handler(new() { UseProxy = !isLocal }));
         if (check is not null) wire = LockFence.Checking(check, wire);
         var signing = new SigningHandler(key, service == Route53 ? Route53Region : _settings.Region, service) { InnerHandler = wire };
-        return new(new PacedHandler(_pace, service) { InnerHandler = signing })
+        var paced = new PacedHandler(_pace, service) { InnerHandler = signing };
+        return new(new SharedQueries(Facts, writes) { InnerHandler = paced })
         {
             BaseAddress = new(isLocal ? _settings.LocalEndpoint : EndpointOnAws(service)),
             Timeout = Timeout.InfiniteTimeSpan,
@@ -138,6 +143,8 @@ public sealed partial class AwsClients : IDisposable
         config.HttpClientFactory = new LockFence.Http();
         return At(config);
     }
+
+    private static bool MayPass(Exception failure) => failure is not AmazonServiceException answer || AwsFailures.IsTransient(answer);
 
     private TeamTags NewTags() => new(_settings.Infra.Tags);
 

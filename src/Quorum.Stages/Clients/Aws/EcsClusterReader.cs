@@ -33,7 +33,9 @@ public sealed class EcsClusterReader(IAmazonECS ecs, string cluster)
                 next => ecs.ListServicesAsync(new() { Cluster = cluster, NextToken = next }, cancellation),
                 page => (page.ServiceArns, page.NextToken),
                 cancellation);
-            return await ServicesAsync(arns, cancellation);
+
+            // Others ask by name, and only equal questions share their answer.
+            return await ServicesAsync(arns.Select(arn => arn.Split('/')[^1]), cancellation);
         }
         catch (RefusedPortException e) when (e.InnerException is ClusterNotFoundException)
         {

@@ -1,7 +1,7 @@
 using System.Net;
 using Amazon.Runtime;
 using Amazon.Runtime.Internal;
-using Quorum.Clients.Aws.Pacing;
+using Quorum.Clients.Changes;
 using Quorum.Clients.Internet;
 
 namespace Quorum.Clients.Aws;
@@ -25,7 +25,7 @@ internal sealed class LockFence(CallPermit permit) : PipelineHandler
 
     public override async Task<T> InvokeAsync<T>(IExecutionContext executionContext)
     {
-        var onlyReads = SafeRetries.OnlyReads(executionContext.RequestContext.OriginalRequest);
+        var onlyReads = AwsChanges.OnlyReads(executionContext.RequestContext.OriginalRequest);
         Check.Value = onlyReads ? null : await permit();
         return await base.InvokeAsync<T>(executionContext);
     }

@@ -16,15 +16,11 @@ internal static class TaggedInstances
     public static async Task<List<Instance>> TaggedAsync(
         this IAmazonEC2 ec2, string cluster, string tag, List<string> values, List<string> states, CancellationToken cancellation)
     {
-        var request = new DescribeInstancesRequest
-        {
-            Filters =
-            [
-                new Filter($"tag:{ClusterTag}", [cluster]),
-                values.Count == 0 ? new Filter("tag-key", [tag]) : new Filter($"tag:{tag}", values),
-                new Filter("instance-state-name", states),
-            ],
-        };
+        // Readers of all instances ask the same question, so that they share its answer.
+        List<Filter> filters = values.Count == 0
+            ? [new("instance-state-name", ["pending", "running", "stopping", "stopped"])]
+            : [new($"tag:{tag}", values), new("instance-state-name", states)];
+        var request = new DescribeInstancesRequest { Filters = [new($"tag:{ClusterTag}", [cluster]), .. filters] };
         var found = new List<Instance>();
         do
         {
@@ -33,7 +29,9 @@ internal static class TaggedInstances
             request.NextToken = answer.NextToken;
         }
         while (request.NextToken is { Length: > 0 });
-        return found;
+        if (values.Count > 0) return found;
+
+        return found.FindAll(instance => instance.Tags.Value(tag) is not null && states.Contains(instance.State.Name.Value));
     }
 
     public static string? Value(this List<Tag>? tags, string key) => tags?.Find(tag => tag.Key == key)?.Value;

@@ -17,9 +17,12 @@ internal sealed class AwsChanges(ChangeWatch watch) : PipelineHandler
         return await base.InvokeAsync<T>(executionContext);
     }
 
+    public static bool OnlyReads(AmazonWebServiceRequest request) =>
+        Reading.Any(verb => request.GetType().Name.StartsWith(verb, StringComparison.Ordinal));
+
     public static Change Of(AmazonWebServiceRequest request) => request switch
     {
-        _ when Reading.Any(verb => request.GetType().Name.StartsWith(verb, StringComparison.Ordinal)) => Change.None,
+        _ when OnlyReads(request) => Change.None,
         PutParameterRequest put => OfParameter(put.Name),
         DeleteParameterRequest delete => OfParameter(delete.Name),
 

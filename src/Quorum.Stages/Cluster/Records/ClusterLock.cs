@@ -88,7 +88,7 @@ internal sealed class ClusterLock(StageContext context) : IAsyncDisposable
     private async Task TakeAsync(CancellationToken cancellation)
     {
         var policy = RollPolicies.For(context.Settings);
-        var taken = new RollLock(context.Store, _owner, context.Clock, policy, NoEvents.Instance)
+        var taken = new RollLock(context.Store, _owner, context.PlainClock, policy, NoEvents.Instance)
         {
             WhenLost = Lose,
             WhenWaiting = holder => context.Say(
@@ -96,6 +96,9 @@ internal sealed class ClusterLock(StageContext context) : IAsyncDisposable
         };
         await taken.TakeAsync(context.Settings.ClusterName, cancellation);
         context.StackExport.Forget();
+
+        // The run that held the lock until now may have changed anything.
+        context.Facts.Discard();
 
         var end = new TaskCompletionSource();
         _held = (taken, end, taken.KeepDuringAsync(end.Task));

@@ -14,16 +14,10 @@ namespace Quorum.Roll;
 /// <summary>ECS behind <see cref="IEcsPort"/>: one service per slot, with the slot's name.</summary>
 public sealed class EcsAdapter(IAmazonECS ecs, string cluster, SlotLogs logs, IClock clock) : IEcsPort
 {
-    /// <summary>Instances change rarely, and a rule that misses one waits longer than this anyway.</summary>
-    private static readonly TimeSpan InstancesLife = TimeSpan.FromSeconds(10);
-
     private readonly EcsClusterReader _cluster = new(ecs, cluster);
     private readonly FailedStarts _failedStarts = new(new(ecs, cluster), logs, clock);
-    private readonly ConcurrentDictionary<string, (ElasticsearchVersion, SlotRoles?)> _revisions = [];
     private readonly ConcurrentDictionary<string, SlotService> _seen = new(StringComparer.Ordinal);
-    private Dictionary<string, string?> _readySlots = [];
     private Goal? _goal;
-    private DateTimeOffset _instancesAt = DateTimeOffset.MinValue;
 
     public async ValueTask<EcsSnapshot> ReadAsync(Goal goal, CancellationToken cancellation)
     {
@@ -31,7 +25,7 @@ public sealed class EcsAdapter(IAmazonECS ecs, string cluster, SlotLogs logs, IC
         _goal = goal;
         var services = _cluster.ServicesAsync(goal.Slots.Select(slot => slot.Name), cancellation);
         var tasks = _cluster.TasksAsync([DesiredStatus.RUNNING, DesiredStatus.STOPPED], cancellation);
-        await ReadInstancesAsync(at, cancellation);
+        var ready = await ReadyInstancesAsync(cancellation);
         var byName = (await services).ToDictionary(service => service.ServiceName, StringComparer.Ordinal);
         var bySlot = (await tasks).ToLookup(task => task.Group ?? "", StringComparer.Ordinal);
         var slots = ImmutableArray.CreateBuilder<SlotService>(goal.Slots.Length);
@@ -41,9 +35,9 @@ public sealed class EcsAdapter(IAmazonECS ecs, string cluster, SlotLogs logs, IC
             var (version, roles) = service?.TaskDefinition is { } definition
                 ? await RevisionAsync(definition, cancellation)
                 : (ElasticsearchVersion.Unknown, null);
-            var view = EcsReading.Of(service, bySlot[$"service:{slot.Name}"], version, _readySlots.ContainsKey(slot.Name)) with
+            var view = EcsReading.Of(service, bySlot[$"service:{slot.Name}"], version, ready.ContainsKey(slot.Name)) with
             {
-                ReadyInstance = _readySlots.GetValueOrDefault(slot.Name),
+                ReadyInstance = ready.GetValueOrDefault(slot.Name),
                 Roles = roles,
             };
             if (service is not null) view = await _failedStarts.ExplainAsync(service, view, cancellation);
@@ -146,9 +140,8 @@ public sealed class EcsAdapter(IAmazonECS ecs, string cluster, SlotLogs logs, IC
         DeploymentCircuitBreaker = new DeploymentCircuitBreaker { Enable = true, Rollback = false },
     };
 
-    private async System.Threading.Tasks.Task ReadInstancesAsync(DateTimeOffset now, CancellationToken cancellation)
+    private async Task<Dictionary<string, string?>> ReadyInstancesAsync(CancellationToken cancellation)
     {
-        if (now - _instancesAt < InstancesLife) return;
         var ready = new Dictionary<string, string?>(StringComparer.Ordinal);
         foreach (var instance in await _cluster.InstancesAsync(cancellation))
         {
@@ -157,14 +150,13 @@ public sealed class EcsAdapter(IAmazonECS ecs, string cluster, SlotLogs logs, IC
             // With two instances for one slot, it is unclear which one is the slot's own.
             if (!ready.TryAdd(slot, instance.Ec2InstanceId)) ready[slot] = null;
         }
-        (_readySlots, _instancesAt) = (ready, now);
+        return ready;
     }
 
     private async Task<(ElasticsearchVersion, SlotRoles?)> RevisionAsync(string revision, CancellationToken cancellation)
     {
-        if (_revisions.TryGetValue(revision, out var known)) return known;
         var definition = await _cluster.DefinitionAsync(revision, cancellation);
         var version = TaskDefinitionSpec.ContainerOf(definition)?.DockerLabels?.GetValueOrDefault(TaskDefinitionSpec.VersionLabel);
-        return _revisions[revision] = (ElasticsearchVersion.Parse(version), RoleChanges.RolesOf(definition));
+        return (ElasticsearchVersion.Parse(version), RoleChanges.RolesOf(definition));
     }
 }

@@ -1,5 +1,7 @@
 using Quorum.Aws;
 using Quorum.Clients.Aws;
+using Quorum.Clients.Changes;
+using Quorum.Clients.Sharing;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Provisioning;
@@ -18,14 +20,8 @@ internal sealed class RollSite(
     AwsClients aws, QuorumSettings settings, InfraOutputs infra, IClock clock,
     Func<CancellationToken, Task<IReadOnlyList<SlotOutputs>>> named)
 {
-    /// <summary>Addresses change only when an instance is replaced, so they are cached for this long.</summary>
-    private static readonly TimeSpan AddressLife = TimeSpan.FromSeconds(30);
-
     private readonly EcsClusterReader _cluster = new(aws.Ecs, settings.EcsClusterName);
     private readonly TaskDefinitions _definitions = new(aws.Ecs, new(aws.Ecs, settings.EcsClusterName));
-    private Dictionary<string, string> _addresses = [];
-    private DateTimeOffset _addressesAt = DateTimeOffset.MinValue;
-    private bool? _tls;
 
     public EcsAdapter Ecs { get; } = new(aws.Ecs, settings.EcsClusterName, new(aws.Logs, infra.LogGroup, clock), clock);
 
@@ -54,7 +50,6 @@ internal sealed class RollSite(
         if (register) await Store.EnsureBootstrappedExistsAsync(cancellation);
         var tls = await Store.ReadTlsAsync(cancellation);
         if (tls is not null && renewal is not null) tls = tls with { Renewal = renewal };
-        _tls = tls is not null;
         var parsed = ElasticsearchVersion.Parse(version);
         var keystore = await KeystoreAsync(parsed, cancellation);
         var spec = new TaskDefinitionSpec(
@@ -301,8 +296,9 @@ internal sealed class RollSite(
 
     private async ValueTask<(string Scheme, bool ByName)> WayAsync(CancellationToken cancellation)
     {
-        _tls ??= await Store.ReadTlsAsync(cancellation) is not null;
-        return (_tls == true ? "https" : "http", settings.Access == "ssm" || (_tls == true && settings.Cloud == CloudKind.Aws));
+        var question = new Question(Topic.Route, (this, "tls"), infra.ParameterPath + RecordName.TlsState);
+        var hasTls = await aws.Facts.ReadAsync(question, () => Store.ReadTlsAsync(cancellation), cancellation) is not null;
+        return (hasTls ? "https" : "http", settings.Access == "ssm" || (hasTls && settings.Cloud == CloudKind.Aws));
     }
 
     public ValueTask<IReadOnlyList<Uri>> NodesAsync(CancellationToken cancellation) => NodesAsync(infra.Slots, cancellation);
@@ -352,9 +348,11 @@ internal sealed class RollSite(
     /// <summary>Slot → private address of its running instance.</summary>
     private async Task<Dictionary<string, string>> AddressesAsync(CancellationToken cancellation)
     {
-        if (clock.Now - _addressesAt < AddressLife && _addresses.Count == infra.Slots.Count) return _addresses;
-        var found = await Instances.AddressesAsync(cancellation);
-        (_addresses, _addressesAt) = (found, clock.Now);
+        var question = new Question(Topic.Route, (this, "addresses"));
+        var found = await aws.Facts.ReadAsync(question, () => Instances.AddressesAsync(cancellation), cancellation);
+
+        // A missing instance may come at any moment.
+        if (found.Count != infra.Slots.Count) aws.Facts.Discard(known => known == question);
         return found;
     }
 }

@@ -21,6 +21,7 @@ internal sealed class SilentInstances(StageContext context)
         var ofSlots = silent.FindAll(instance => EcsClusterReader.SlotOf(instance) is not null);
         if (ofSlots.Count == 0) return [];
 
+        context.Facts.Discard();
         var alive = await AwsFailures.Classify(
             "ec2:DescribeInstances",
             () => context.Aws.Ec2.TaggedAsync(

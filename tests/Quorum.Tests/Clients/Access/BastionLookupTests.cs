@@ -126,6 +126,7 @@ public sealed class BastionLookupTests
     private static Instance Machine(string id, string zone, string? slot = null) => new()
     {
         InstanceId = id,
+        State = new() { Name = InstanceStateName.Running },
         Placement = new Placement { AvailabilityZone = zone },
         Tags = slot is null ? [] : [new Tag("quorum:slot", slot)],
     };

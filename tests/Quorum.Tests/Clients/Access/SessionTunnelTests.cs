@@ -152,6 +152,7 @@ public sealed class SessionTunnelTests : IDisposable
         var slot = new Instance
         {
             InstanceId = SlotId,
+            State = new() { Name = InstanceStateName.Running },
             Tags = [new("quorum:slot", "es-b1")],
             Placement = new() { AvailabilityZone = "eu-west-1b" },
         };

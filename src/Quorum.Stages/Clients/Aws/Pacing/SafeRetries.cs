@@ -4,6 +4,7 @@ using Amazon.ECS.Model;
 using Amazon.Runtime;
 using Amazon.Runtime.Internal;
 using Amazon.SimpleSystemsManagement.Model;
+using Quorum.Clients.Changes;
 
 namespace Quorum.Clients.Aws.Pacing;
 
@@ -13,12 +14,7 @@ namespace Quorum.Clients.Aws.Pacing;
 /// </summary>
 internal sealed class SafeRetries : PipelineHandler
 {
-    private static readonly string[] Reading = ["Describe", "Get", "BatchGet", "List", "Filter"];
-
     public static void AddTo(RuntimePipeline pipeline) => pipeline.AddHandlerAfter<RetryHandler>(new SafeRetries());
-
-    public static bool OnlyReads(AmazonWebServiceRequest request) =>
-        Reading.Any(verb => request.GetType().Name.StartsWith(verb, StringComparison.Ordinal));
 
     public override async Task<T> InvokeAsync<T>(IExecutionContext executionContext)
     {
@@ -50,7 +46,7 @@ internal sealed class SafeRetries : PipelineHandler
         // AWS answers a repeated call with "already done", and the callers expect that.
         PutParameterRequest or DeleteParameterRequest or CreateServiceRequest or PutImageRequest
             or Amazon.CloudWatchLogs.Model.CreateLogStreamRequest => true,
-        _ => OnlyReads(request),
+        _ => AwsChanges.OnlyReads(request),
     };
 
     private static bool MayHaveRun(Exception failure) => failure switch

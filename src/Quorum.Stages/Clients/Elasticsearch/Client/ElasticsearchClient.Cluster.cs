@@ -4,6 +4,7 @@ using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using Quorum.Clients.Elasticsearch;
 using Quorum.Rollout;
+using Quorum.Rollout.Observing;
 
 namespace Quorum.Elasticsearch;
 
@@ -150,11 +151,13 @@ public sealed partial class ElasticsearchClient
 
     /// <summary>Asks every node at once whether it knows an elected master, and waits for none of them for long.</summary>
     /// <returns>What is wrong, in words; null when some node knows one.</returns>
-    public async Task<string?> WhyAwayAsync(CancellationToken cancellation)
+    public async Task<string?> WhyAwayAsync(CancellationToken cancellation) => (await SurveyAsync(cancellation)).WhyAway;
+
+    internal async Task<NodeSurvey> SurveyAsync(CancellationToken cancellation)
     {
         var survey = await _transport.Members.SurveyAsync(doubted: null, headStart: TimeSpan.Zero, cancellation);
         // A wrong password is no trouble of the cluster.
-        return survey.RefusesLogin ? throw _transport.Members.Refusal("GET /_cluster/state", survey) : survey.WhyAway;
+        return survey.RefusesLogin ? throw _transport.Members.Refusal("GET /_cluster/state", survey) : survey;
     }
 
     /// <returns>The uuid of the cluster whose elected master this node follows; null when it follows none, or does not tell soon.</returns>

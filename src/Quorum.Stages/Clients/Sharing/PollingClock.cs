@@ -1,0 +1,17 @@
+using Quorum.Foundation;
+
+namespace Quorum.Clients.Sharing;
+
+/// <summary>The clock of a run. Every poll pauses on it, so no poll can get the answer of the poll before.</summary>
+internal sealed class PollingClock(IClock clock, Func<Facts> facts) : IClock, IHasTimers
+{
+    public DateTimeOffset Now => clock.Now;
+
+    public TimeProvider Timers => clock.Timers();
+
+    public async Task Delay(TimeSpan time, CancellationToken cancellation)
+    {
+        await clock.Delay(time, cancellation);
+        facts().DiscardAfterPause();
+    }
+}

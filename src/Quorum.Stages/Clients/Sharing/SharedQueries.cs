@@ -1,0 +1,36 @@
+namespace Quorum.Clients.Sharing;
+
+/// <summary>Does for the services that we call without the SDK what <see cref="SharedReads"/> does for the others.</summary>
+/// <param name="writes">The client was made for a change.</param>
+internal sealed class SharedQueries(Facts facts, bool writes) : DelegatingHandler
+{
+    protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+    {
+        var form = request.Content is FormUrlEncodedContent ? await request.Content.ReadAsStringAsync(cancellationToken) : "";
+        if (form.StartsWith("Action=Describe", StringComparison.Ordinal))
+            return await ShareAsync(new(Topic.Resource, (request.RequestUri, form)), request, cancellationToken);
+
+        try
+        {
+            return await base.SendAsync(request, cancellationToken);
+        }
+        finally
+        {
+            if (writes) facts.DiscardAfterWrite();
+        }
+    }
+
+    private async Task<HttpResponseMessage> ShareAsync(Question question, HttpRequestMessage request, CancellationToken cancellation)
+    {
+        var (status, body) = await facts.ReadAsync(question, ReadAsync, cancellation);
+        var answer = new HttpResponseMessage(status) { Content = new ByteArrayContent(body), RequestMessage = request };
+        if (!answer.IsSuccessStatusCode) facts.Discard(known => known == question);
+        return answer;
+
+        async Task<(System.Net.HttpStatusCode, byte[])> ReadAsync()
+        {
+            using var sent = await base.SendAsync(request, cancellation);
+            return (sent.StatusCode, await sent.Content.ReadAsByteArrayAsync(cancellation));
+        }
+    }
+}

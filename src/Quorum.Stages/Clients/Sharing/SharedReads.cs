@@ -1,0 +1,67 @@
+using System.Collections;
+using Amazon.Runtime;
+using Amazon.Runtime.Internal;
+using Amazon.SimpleSystemsManagement.Model;
+using Quorum.Clients.Changes;
+
+namespace Quorum.Clients.Sharing;
+
+/// <summary>
+/// Makes each read of an AWS client a fact, and lets each write discard the facts that it may have outdated. Readers share the
+/// response, so they must not change it.
+/// </summary>
+internal sealed class SharedReads(Facts facts) : PipelineHandler
+{
+    public override async Task<T> InvokeAsync<T>(IExecutionContext executionContext)
+    {
+        var call = executionContext.RequestContext;
+        if (QuestionOf(call.OriginalRequest) is { } question)
+            return await facts.ReadAsync(question, () => base.InvokeAsync<T>(executionContext), call.CancellationToken);
+
+        try
+        {
+            return await base.InvokeAsync<T>(executionContext);
+        }
+        finally
+        {
+            // A write that fails may have arrived all the same.
+            DiscardAfter(call.OriginalRequest);
+        }
+    }
+
+    private static Question? QuestionOf(AmazonWebServiceRequest request) => request switch
+    {
+        Amazon.SecurityToken.Model.GetCallerIdentityRequest => new(Topic.Caller, Describe(request)),
+        GetParameterRequest get when !IsTheLock(get.Name) => new(Topic.Parameter, Describe(request), get.Name.Split(':')[0]),
+        GetParametersByPathRequest list => new(Topic.Parameter, Describe(request), list.Path),
+
+        // The state of a command or a session changes by itself, and a token is asked for because the former one has expired.
+        Amazon.SimpleSystemsManagement.AmazonSimpleSystemsManagementRequest or Amazon.ECR.Model.GetAuthorizationTokenRequest => null,
+        _ => AwsChanges.OnlyReads(request) ? new(Topic.Resource, Describe(request)) : null,
+    };
+
+    private void DiscardAfter(AmazonWebServiceRequest request)
+    {
+        var parameter = (request as PutParameterRequest)?.Name ?? (request as DeleteParameterRequest)?.Name;
+        if (parameter is not null && !IsTheLock(parameter))
+            facts.Discard(question => question.Topic == Topic.Conclusion || Covers(question.Parameter, parameter));
+        else if (request is not Amazon.SecurityToken.Model.AssumeRoleRequest && AwsChanges.Of(request) != Change.None)
+            facts.DiscardAfterWrite();
+    }
+
+    private static bool Covers(string? path, string parameter) => path is not null && parameter.StartsWith(path, StringComparison.Ordinal);
+
+    /// <summary>The lock is read to learn what other runs have just done.</summary>
+    private static bool IsTheLock(string parameter) => parameter.Contains(RecordName.Lock, StringComparison.Ordinal);
+
+    /// <summary>Writes a request with all its fields, so that only equal requests get the same text.</summary>
+    private static string Describe(object? value) => value switch
+    {
+        null => "",
+        DateTime time => $"{time.Ticks}",
+        string text => $"{text.Length}:{text}",
+        ValueType or ConstantClass => $"{value}",
+        IEnumerable items => $"[{string.Join(',', items.Cast<object>().Select(Describe))}]",
+        _ => value.GetType().FullName + Describe(value.GetType().GetProperties().Select(field => field.GetValue(value))),
+    };
+}

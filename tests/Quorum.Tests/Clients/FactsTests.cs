@@ -1,0 +1,100 @@
+using Quorum.Clients.Sharing;
+
+namespace Quorum.Tests.Clients;
+
+public sealed class FactsTests
+{
+    private static readonly Question Services = new(Topic.Resource, "services");
+
+    private readonly Facts _facts;
+    private DateTimeOffset _now = DateTimeOffset.UnixEpoch;
+    private int _reads;
+
+    public FactsTests() => _facts = new(() => _now, failure => failure is TimeoutException) { AreShared = true };
+
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task Fact_AskedOnManyThreadsAtOnce_IsReadOnce()
+    {
+        const int threads = 8, rounds = 200;
+        using var start = new Barrier(threads);
+
+        var answers = await Task.WhenAll(Enumerable.Range(0, threads).Select(_ => OnItsOwnThread()));
+
+        Assert.Equal(rounds, _reads);
+        Assert.All(answers, ofAThread => Assert.Equal(answers[0], ofAThread));
+
+        Task<int[]> OnItsOwnThread() =>
+            Task.Factory.StartNew(AskEachRound, Cancellation, TaskCreationOptions.LongRunning, TaskScheduler.Default).Unwrap();
+
+        Task<int[]> AskEachRound() => Task.WhenAll(Enumerable.Range(0, rounds).Select(round =>
+        {
+            start.SignalAndWait(Cancellation);
+            return CountAsync(new(Topic.Resource, round));
+        }));
+    }
+
+    [Fact]
+    public async Task Fact_DiscardedWhileItIsRead_IsReadAgainByTheNextReader()
+    {
+        var slow = new TaskCompletionSource<int>();
+        var first = _facts.ReadAsync(Services, () => slow.Task, Cancellation);
+
+        _facts.DiscardAfterWrite();
+        slow.SetResult(-1);
+
+        Assert.Equal((-1, 1), (await first, await CountAsync(Services)));
+    }
+
+    [Fact]
+    public async Task Refusal_IsTheAnswerOfEveryReader_ButATimeOutIsNotKept()
+    {
+        await Assert.ThrowsAsync<TimeoutException>(() => FailAsync(new TimeoutException()));
+        await Assert.ThrowsAsync<UnauthorizedAccessException>(() => FailAsync(new UnauthorizedAccessException()));
+
+        await Assert.ThrowsAsync<UnauthorizedAccessException>(() => CountAsync(Services));
+
+        Task FailAsync(Exception failure) => _facts.ReadAsync(Services, () => Task.FromException<int>(failure), Cancellation);
+    }
+
+    [Fact]
+    public async Task Reader_WhenTheFirstOneIsCancelled_StillGetsAnAnswer()
+    {
+        var slow = new TaskCompletionSource<int>();
+        var first = _facts.ReadAsync(Services, () => slow.Task, Cancellation);
+        var second = CountAsync(Services);
+
+        slow.SetCanceled(Cancellation);
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => first);
+        Assert.Equal(1, await second);
+    }
+
+    [Fact]
+    public async Task Fact_AtTheEndOfItsLifetime_IsReadAgain()
+    {
+        await CountAsync(Services);
+
+        _now += Facts.Lifetime - TimeSpan.FromTicks(1);
+        Assert.Equal(1, await CountAsync(Services));
+
+        _now += TimeSpan.FromTicks(1);
+        Assert.Equal(2, await CountAsync(Services));
+    }
+
+    [Fact]
+    public async Task Facts_WhileSuspendedOrOutsideACommand_AreAlwaysRead()
+    {
+        await CountAsync(Services);
+
+        using (_facts.SuspendForAWriter()) Assert.Equal((2, 3), (await CountAsync(Services), await CountAsync(Services)));
+        Assert.Equal((4, 4), (await CountAsync(Services), await CountAsync(Services)));
+
+        _facts.AreShared = false;
+        Assert.Equal(5, await CountAsync(Services));
+    }
+
+    private Task<int> CountAsync(Question question) =>
+        _facts.ReadAsync(question, () => Task.Run(() => Interlocked.Increment(ref _reads)), Cancellation);
+}
