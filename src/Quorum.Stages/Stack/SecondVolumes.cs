@@ -17,12 +17,13 @@ internal sealed class SecondVolumes(IAmazonEC2 ec2, QuorumSettings settings, Can
     public static string Untag(string volumes, QuorumSettings settings) =>
         $"aws ec2 delete-tags --tags Key={SlotTag} --resources {volumes} --region {settings.Region}";
 
+    /// <summary>A slot that is down stops no update, because a deployment must still be able to revoke a login.</summary>
     /// <returns>A warning for each such slot. A role that may not read the volumes gets none.</returns>
-    /// <exception cref="StageException">A slot does not run on the stack's volume.</exception>
+    /// <exception cref="StageException">Another volume is attached, and the stack's is not.</exception>
     public async Task<IEnumerable<string>> CheckAsync(ResourceGraph stack)
     {
         var found = await AwsFailures.OrElse(_ => [], () => FindAsync(stack));
-        var unused = found.FindAll(each => !each.Own.IsAttached() && stack.Named(DriftGuard.GroupOf(each.Slot)) is not null);
+        var unused = found.FindAll(each => each.IsOnlyAnotherAttached && stack.Named(DriftGuard.GroupOf(each.Slot)) is not null);
         if (unused.Count > 0) throw Refusal("The plan was stopped before anything changed. A slot does not run on its volume", unused);
 
         return found.Select(each => $"{each.Problem}. To fix that, {RemedyFor(each)}");
@@ -64,13 +65,15 @@ internal sealed class SecondVolumes(IAmazonEC2 ec2, QuorumSettings settings, Can
         $"{string.Join('\n', conflicts.Select(RemedyFor))}\nthen {Advice.Again}");
 
     // Without its tag, the volume with the newest data would be left behind at the next boot.
-    private string RemedyFor(Conflict conflict) => !conflict.Own.IsAttached() && conflict.Others.Exists(other => other.IsAttached())
+    private string RemedyFor(Conflict conflict) => conflict.IsOnlyAnotherAttached
         ? $"if {conflict.Slot} runs on {conflict.OtherIds}, take an EBS snapshot of {conflict.Own.VolumeId} and delete that volume; "
             + $"otherwise remove the tag: {Untag(conflict.OtherIds, settings)}"
         : $"remove the tag: {Untag(conflict.OtherIds, settings)}";
 
     private sealed record Conflict(string Slot, Volume Own, List<Volume> Others)
     {
+        public bool IsOnlyAnotherAttached => !Own.IsAttached() && Others.Exists(other => other.IsAttached());
+
         public string OtherIds => string.Join(' ', Others.Select(volume => volume.VolumeId));
 
         public string Problem => $"besides {Own.VolumeId}, {OtherIds} also has the tags of {Slot}, so no new instance can start that slot";

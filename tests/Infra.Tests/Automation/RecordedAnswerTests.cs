@@ -1,6 +1,8 @@
 using System.Runtime.Versioning;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Amazon.EC2;
+using Amazon.EC2.Model;
 using Quorum.Foundation;
 using Quorum.Infra.Components;
 using Quorum.Provisioning;
@@ -8,6 +10,7 @@ using Quorum.Stack;
 using Quorum.Stack.Engines;
 using Quorum.Stack.Finding;
 using Quorum.Stack.Graph;
+using Quorum.Tests.Clients.Access;
 
 namespace Infra.Tests.Automation;
 
@@ -180,6 +183,18 @@ public sealed class RecordedAnswerTests : PulumiTest
 
         Assert.Equal("preview", EngineRuns.Last());
         Assert.Null(PulumiExport.Read(JsonElement.Parse(pulumi.State)).Graph.Named("role-task"));
+    }
+
+    [Fact]
+    public async Task SecondVolume_AttachedInThePlaceOfTheStacks_StopsTheUpdate()
+    {
+        var own = new Volume { VolumeId = StateOf(9).Graph.Named("es-a1-data")!.Id, Tags = [new("quorum:slot", "es-a1")] };
+        var other = new Volume { VolumeId = "vol-2", Tags = own.Tags, Attachments = [new() { Device = "/dev/sdf", State = "attached" }] };
+        var ec2 = Scripted.Client<IAmazonEC2>(_ => new DescribeVolumesResponse { Volumes = [other, own] });
+
+        var error = await Assert.ThrowsAsync<StageException>(() => new SecondVolumes(ec2, Settings, default).CheckAsync(StateOf(9).Graph));
+
+        Assert.Contains($"if es-a1 runs on vol-2, take an EBS snapshot of {own.VolumeId}", error.WayOut);
     }
 
     [Fact]

@@ -89,15 +89,14 @@ public sealed class ChangedAccountTests : CompanyStory
     }
 
     [Fact]
-    public async Task SecondVolume_WhileNeitherIsAttached_StopsTheUpdate()
+    public async Task SecondVolume_WhileNeitherIsAttached_IsNamedAndStopsNoUpdate()
     {
         var second = new VolumeByHand(Lab, "es-a1").Copy();
         await Lab.OpenZonesAsync(open: false, "a");
         Lab.World.Do(() => GroupInstances.Terminate(Lab.World, Inventory, Inventory.InstanceOf("es-a1")!));
 
-        var run = await Lab.RunAsync("ProvisionInfra");
+        var run = await Lab.MustAsync("ProvisionInfra");
 
-        Assert.False(run.Succeeded);
         Assert.Contains($"--resources {second}", run.Output);
     }
 
