@@ -84,6 +84,16 @@ public abstract class QuorumBuild
         .Description("After a certificate has expired: makes valid ones, and restarts the slots at once")
         .Executes(() => Session.RunAsync(Session.Commands.RenewCertificates));
 
+    /// <summary>Renews certificates before they expire, from any checkout.</summary>
+    public Target RenewDue => _ => _
+        .Description("Renews the certificates that are due, in a rolling restart; applies nothing of this checkout")
+        .Executes(() => Session.RunAsync(Session.Commands.RenewDue));
+
+    /// <summary>Shows what was deployed.</summary>
+    public Target History => _ => _
+        .Description("Lists the last 20 deployments: when, who, which commit, what changed, and how each ended")
+        .Executes(() => Session.RunAsync(Session.Commands.History));
+
     /// <summary>For targets of your own, e.g. <c>Parameters.ClusterName</c> and <c>Parameters.DryRun</c>.</summary>
     protected IClusterParameters Parameters => this;
 

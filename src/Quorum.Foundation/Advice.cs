@@ -57,7 +57,7 @@ internal sealed record Advice(string Target, string? Argument = null)
         nameof(Docs) or "--help" => false,
         nameof(Status) or nameof(Logs) or nameof(Snapshot) or nameof(Rollback) or "Curl" or "Kibana" or "LocalDown" =>
             kind == Carry.Address,
-        nameof(StartSlots) or "Restart" => kind == Carry.Address,
+        nameof(StartSlots) or "Restart" or "RenewDue" or "History" => kind == Carry.Address,
         _ => kind != Carry.Never,
     };
 

@@ -33,15 +33,23 @@ internal sealed partial class Lab
     }
 
     /// <summary>Runs a command as a job of a workflow on the main branch does.</summary>
-    public Task<LabRun> RunInJobAsync(string command) => RunAsync(PrintedAdvice.Words(command), new()
+    /// <param name="inputs">The JSON of the inputs with which the actor has started the workflow. It is "null" after a push.</param>
+    public Task<LabRun> RunInJobAsync(string command, string inputs = "null", string actor = "ann")
     {
-        Variables =
+        const string eventFile = ".nuke/temp/event.json";
+        Copy.Write(eventFile, $$"""{"inputs":{{inputs}}}""");
+        return RunAsync(PrintedAdvice.Words(command), new()
         {
-            ["GITHUB_ACTIONS"] = "true",
-            ["GITHUB_WORKSPACE"] = Root,
-            ["GITHUB_REF"] = $"refs/heads/{Settings.Infra.GitHubBranch}",
-        },
-    });
+            Variables =
+            {
+                ["GITHUB_ACTIONS"] = "true",
+                ["GITHUB_WORKSPACE"] = Root,
+                ["GITHUB_REF"] = $"refs/heads/{Settings.Infra.GitHubBranch}",
+                ["GITHUB_ACTOR"] = actor,
+                ["GITHUB_EVENT_PATH"] = At(eventFile),
+            },
+        });
+    }
 
     public void Git(params string[] arguments)
     {

@@ -30,6 +30,9 @@ public interface IOperate : ISmokeTestCluster
     [Parameter("Keystore: the file that holds the value; a relative path begins at the repository's root")]
     sealed string? KeystoreFile => TryGetValue(() => KeystoreFile);
 
+    [Parameter("Keystore: stores the value of this earlier version again, without showing it")]
+    sealed string? KeystoreVersion => TryGetValue(() => KeystoreVersion);
+
     [Parameter("Keystore: removes the setting")]
     sealed bool KeystoreRemove => TryGetValue<bool?>(() => KeystoreRemove) ?? false;
 
@@ -53,7 +56,7 @@ public interface IOperate : ISmokeTestCluster
         .Executes(() => Session.RunAsync(Session.Commands.RefreshInstances));
 
     Target Rollback => _ => _
-        .Description("Undoes the last rolling restart, then runs the smoke test")
+        .Description("Takes back the last deployment that changed the nodes, then runs the smoke test")
         .Triggers<ISmokeTestCluster>(test => test.Smoke)
         .Executes(() => Session.RunAsync(Session.Commands.Rollback));
 }

@@ -102,11 +102,16 @@ internal sealed class TargetCommands(BuildInput input)
         KeystoreSetting: Text(nameof(IOperate.KeystoreSetting)),
         KeystoreFile: Text(nameof(IOperate.KeystoreFile)),
         KeystoreRemove: input.IsOn(nameof(IOperate.KeystoreRemove)),
-        KeystoreOf: Text(nameof(IOperate.KeystoreOf)));
+        KeystoreOf: Text(nameof(IOperate.KeystoreOf)),
+        KeystoreVersion: Text(nameof(IOperate.KeystoreVersion)));
 
     public RefreshInstancesCommand RefreshInstances => new(SlotToRefresh: Text(nameof(IOperate.SlotToRefresh)));
 
     public RenewCertificatesCommand RenewCertificates => new();
+
+    public RenewDueCommand RenewDue => new();
+
+    public HistoryCommand History => new();
 
     public StartSlotsCommand StartSlots => new();
 
@@ -206,6 +211,8 @@ internal sealed class TargetCommands(BuildInput input)
         nameof(QuorumBuild.Keystore) => Keystore,
         nameof(IOperate.RefreshInstances) => RefreshInstances,
         nameof(QuorumBuild.RenewCertificates) => RenewCertificates,
+        nameof(QuorumBuild.RenewDue) => RenewDue,
+        nameof(QuorumBuild.History) => History,
         nameof(QuorumBuild.StartSlots) => StartSlots,
         nameof(QuorumBuild.Restart) => Restart,
         nameof(IOperate.Rollback) => Rollback,

@@ -1,7 +1,6 @@
 using Quorum.Cluster.Expiry;
 using Quorum.Cluster.Security;
 using Quorum.Foundation;
-using Quorum.Rollout;
 using Quorum.Secrets;
 
 namespace Quorum.Certificates;
@@ -95,24 +94,6 @@ internal sealed class CertificateRenewal(
     /// <summary>Makes all that is in SSM valid again. Every slot keeps its revision, so an interrupted roll can go on.</summary>
     public async Task<CertificateLives> RestoreAsync(CertificateLives lives, CancellationToken cancellation) =>
         await RestoreFormerAsync(await RestorePresentAsync(lives, cancellation), cancellation);
-
-    /// <exception cref="StageException">A slot would come back with a certificate that has expired.</exception>
-    public async Task RequireValidAsync(Goal earlier, CancellationToken cancellation)
-    {
-        if (await reader.ReadAsync(cancellation) is not { } lives) return;
-        if (lives.Refusal() is { } refusal) throw refusal;
-
-        foreach (var slot in earlier.Slots.Where(slot => slot.Target is not null))
-        {
-            var https = await reader.HttpsAsync(lives.State, slot.Target!, cancellation);
-            if (https is null || https.Ends > lives.Now) continue;
-
-            throw new StageException(
-                $"No slot was touched, because {slot.Name} ran with an HTTPS certificate "
-                    + $"that expired on {Ending.Day(https.Ends)}.",
-                $"revert the change in the repository, then {Advice.Deploy}: a deployment uses the present certificates");
-        }
-    }
 
     private async Task<CertificateLives> CorrectAsync(CertificateLives lives, int generation, Signing noted, CancellationToken cancellation)
     {

@@ -42,8 +42,10 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
         // The first stage refuses a wrong cluster/ too, before anything is pushed or provisioned.
         var declarations = new ClusterDeclarations(run.Context);
         await run.Context.CheckAccountOnAwsAsync(run.Progress, run.Cancellation);
-        var upgrade = await run.Context.Versions.RequireAsync(run.Cancellation);
+
+        // A hotfix may have raised the version. Only the first of these two refusals lets a job renew the certificates.
         if (LeadsToTheCluster) await RequireNoLossAsync(run);
+        var upgrade = await run.Context.Versions.RequireAsync(run.Cancellation);
         await RequireKibanaAsync(run, run.Image);
 
         var (outcome, image) = await BuildAsync(
@@ -51,6 +53,7 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
         var kibana = run.Image.Kibana is { } ofKibana ? await BuildAsync(run, ofKibana, check: null) : null;
 
         run.Results.Built = image with { Kibana = kibana?.Value };
+        if (LeadsToTheCluster) outcome = await AnnounceAsync(run, image.Tag, outcome);
         return outcome.With(upgrade).WithKibana(kibana?.Outcome);
     }
 
@@ -59,7 +62,19 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
         var outcome = await PreviewAsync(run, run.Image);
         var guard = new RemovalGuard(run.Context, Confirm) { IsPreview = true, SkipsTheStack = SkipsTheStack };
         if (LeadsToTheCluster) await guard.RequireAsync(run.Cancellation);
-        return outcome;
+        if (!LeadsToTheCluster || await run.Context.IsLocalCloudDownAsync(run.Cancellation)) return outcome;
+
+        return await AnnounceAsync(run, await run.Image.TagAsync(run.Cancellation), outcome);
+    }
+
+    /// <summary>Says what the deployment changes, and refuses one that would bring back all that was rolled back.</summary>
+    private async Task<StageOutcome> AnnounceAsync(CommandRun run, string tag, StageOutcome outcome)
+    {
+        var next = await NextDeployment.ReadAsync(run.Context, tag, run.Cancellation);
+        if (next.Refusal is { } refusal) throw refusal;
+
+        foreach (var change in next.Changes(SkipsTheStack)) run.Output.Say($"change: {change}");
+        return next.Warnings.Aggregate(outcome, (told, warning) => told.With(StageOutcome.Warning, warning));
     }
 
     private async Task<StageOutcome> PreviewAsync(CommandRun run, PlannedImage planned)

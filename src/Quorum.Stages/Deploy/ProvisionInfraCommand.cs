@@ -33,7 +33,7 @@ internal sealed record ProvisionInfraCommand(string? Confirm = null) : Command
         var update = new StackUpdate(context, run.Progress) { IsOfADeployment = true };
         var result = await update.RunAsync(guard, new LeavingSlots(context).CheckAndKeepAsync, run.Cancellation);
         await guard.DeleteServicesAsync(run.Cancellation);
-        await context.Deployed.NoteStackAsync(isDone: true, run.Cancellation);
+        await context.Deployed.NoteStackAsync(context.Wanted.Stack, isDone: true, run.Cancellation);
 
         var cluster = new ProvisionedCluster(context, result.Outputs);
         var outcome = result.Outcome.With(await context.CheckAccountAsync(run.Progress, run.Cancellation));

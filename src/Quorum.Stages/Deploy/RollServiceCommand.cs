@@ -46,7 +46,7 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
         if (earlier.Command == Advice.Rollback.Target)
         {
             var tag = await run.Image.TagAsync(run.Cancellation);
-            if (await StandingRollback.AgainstCheckoutAsync(tag, run.Context, run.Cancellation) is not null) return Meeting.Resumes;
+            if ((await NextDeployment.ReadAsync(run.Context, tag, run.Cancellation)).IsHeld) return Meeting.Resumes;
         }
 
         return await base.MeetAsync(run, earlier);
@@ -75,11 +75,12 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
         await held.ApplyLoginsAsync();
 
         // Save the data before an upgrade, and roll.
-        var content = PartContent.OfNodes(image.Tag, cluster.Infra.Slots);
-        var rollback = StandingRollback.Against(content, await run.Context.Deployed.ReadAsync(run.Cancellation), run.Context);
-        var snapshot = rollback is null ? await new UpgradeSnapshot(run.Context, cluster).TakeAsync(run.Progress, run.Cancellation) : [];
+        var next = await NextDeployment.ReadAsync(run.Context, image.Tag, [.. PlannedNode.Of(cluster.Infra.Slots)], run.Cancellation);
+        var snapshot = !next.IsHeld ? await new UpgradeSnapshot(run.Context, cluster).TakeAsync(run.Progress, run.Cancellation) : [];
         var renewed = await certificates.RenewWhatIsDueAsync(run.Settings.ClientsRestarted, run.Cancellation);
-        var rolling = rollback is null ? RollAsync(run, cluster, image, content) : HoldAsync(run, cluster, rollback);
+        var rolling = next.IsHeld
+            ? HoldAsync(run, new(next, cluster))
+            : new NodeJournal(cluster).RecordAsync(next, () => RollAsync(run, cluster, image), run.Cancellation);
         var (outcome, rolled) = await held.WatchAsync(rolling);
         outcome = renewed.AddTo(outcome);
 
@@ -188,27 +189,16 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
         await declarations.RequireAsync(cluster, run.Cancellation);
     }
 
-    private async Task<StageRun<RolledCluster>> HoldAsync(CommandRun run, ProvisionedCluster cluster, StandingRollback rollback)
+    private async Task<StageRun<RolledCluster>> HoldAsync(CommandRun run, StandingRollback rollback)
     {
-        var rolled = await rollback.RollAsync(run, cluster, Name);
+        var rolled = await rollback.RollAsync(run, Name);
         if (await run.Context.DeployedImages.SingleAsync(run.Cancellation) is var (image, version)) run.Results.Held = new(image, version);
-        return rolled;
-    }
-
-    /// <param name="content">What the roll brings to the nodes, for the record.</param>
-    private async Task<StageRun<RolledCluster>> RollAsync(CommandRun run, ProvisionedCluster cluster, PushedImage image, string content)
-    {
-        await run.Context.Deployed.NoteTriedAsync(content, run.Cancellation);
-        var rolled = await RollAsync(run, cluster, image);
-
-        var record = await cluster.Site.Store.ReadRecordAsync(cluster.PresentGoal, run.Cancellation);
-        await run.Context.Deployed.NoteNodesAsync(content, record?.RollId, run.Cancellation);
         return rolled;
     }
 
     private async Task<StageRun<RolledCluster>> RollAsync(CommandRun run, ProvisionedCluster cluster, PushedImage image)
     {
-        var roll = new ProvedRoll(run.Context, cluster);
+        var roll = new ProvedRoll(run.Context, cluster) { IsOfADeployment = true };
         var types = new NewInstanceTypes(run.Context, cluster);
         var moving = await types.FindAsync(run.Cancellation);
         if (await types.AreAllAsync(moving, image, run.Cancellation))
@@ -266,6 +256,7 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
         if (kibana is null || image.Kibana is null) return outcome;
         if (run.Results.Held is { } held && held.Version != run.Settings.ElasticsearchVersion) return outcome;
 
+        await new NodeJournal(cluster).NoteKibanaAsync(run.Cancellation);
         var task = KibanaTask.Of(image.Kibana.ByDigest, run.Settings);
         return outcome.WithKibana(await kibana.DeployAsync(task, run.Progress, run.Cancellation));
     }

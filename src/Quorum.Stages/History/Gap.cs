@@ -17,6 +17,9 @@ internal sealed record Gap(string Why, Remedy Cure)
     /// <summary>Earlier releases asked here too, so consent in a file still counts.</summary>
     public bool WasAskedBefore { get; private init; }
 
+    /// <summary>The checkout is older than what is deployed, or nothing shows that it is not.</summary>
+    public bool MayBeOlder { get; private init; }
+
     /// <summary>The edits were this checkout's own. It may take them back, except for the end of a login.</summary>
     public bool IsOfOwnEdits { get; private init; }
 
@@ -57,7 +60,7 @@ internal sealed record Gap(string Why, Remedy Cure)
         if (fork is null && checkout.IsShallow())
         {
             var unshallow = $"get the history (git fetch --unshallow; in a workflow, fetch-depth: 0), then {then}";
-            return new($"this shallow clone does not reach {named}", unshallow) { WasAskedBefore = !isMainsWorkflow };
+            return new($"this shallow clone does not reach {named}", unshallow) { WasAskedBefore = !isMainsWorkflow, MayBeOlder = true };
         }
 
         // A desk may only have failed to fetch. A workflow has fetched everything, so the history was rewritten.
@@ -77,7 +80,7 @@ internal sealed record Gap(string Why, Remedy Cure)
         };
     }
 
-    private static Gap Asked(string why, Remedy cure) => new(why, cure) { WasAskedBefore = true };
+    private static Gap Asked(string why, Remedy cure) => new(why, cure) { WasAskedBefore = true, MayBeOlder = true };
 
     private static Gap OfEdits(DeployedCommit deployed, Checkout checkout, bool isMainsWorkflow, bool areOwn, Advice then)
     {

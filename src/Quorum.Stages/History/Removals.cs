@@ -53,7 +53,12 @@ internal sealed class Removals(StageContext context)
             if (content is null) return [];
 
             var set = ChangeSet.Between(content, declared, ProfileNames.Of(context.Settings));
-            return [.. set.Changes.SelectMany(change => Of(change, set).Select(removal => removal with { IsDeclaredBy = Test(change) }))];
+            return
+            [
+                .. from change in set.Changes
+                   from removal in Of(change, set)
+                   select removal with { IsDeclaredBy = Test(change), About = $"{change.Id}" },
+            ];
 
             // The receipt has the hash of the file that was deployed. Without one, the definition was not declared then.
             Func<IReadOnlyList<Definition>, bool> Test(Change change) => files =>

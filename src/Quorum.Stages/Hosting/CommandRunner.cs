@@ -2,6 +2,7 @@ using Quorum.Cluster;
 using Quorum.Cluster.Deployments;
 using Quorum.Deploy;
 using Quorum.Foundation;
+using Quorum.History;
 using Quorum.Pipeline;
 using Quorum.Reports;
 using Quorum.Roll;
@@ -42,6 +43,9 @@ internal sealed class CommandRunner : IAsyncDisposable
         _plan = plan;
         _display = display;
         _record = new(plan);
+
+        // A program may have edited the checkout since its last run.
+        context.Forget<Configuration>();
     }
 
     /// <summary>Nothing may change: each command only says what it would do.</summary>
@@ -133,9 +137,11 @@ internal sealed class CommandRunner : IAsyncDisposable
             _stop ??= StopBy(command, failure, interrupt);
             if (_stop == RunStop.OutOfTime) Results.CanGoOn = _end!.HasProgressed;
 
+            await HistoryKeeper.FailAsync(command, run, failure);
             await _record.FailAsync(command, run, failure);
             await ReleaseLockAsync();
             Results.KeepEvidenceOf(failure);
+            Results.Keep(HeldBackException.In(failure) ?? Results.Of<HeldBackException>());
             _failure = failure;
             throw;
         }
@@ -170,6 +176,7 @@ internal sealed class CommandRunner : IAsyncDisposable
 
         var work = await _record.OpenAsync(command, run);
         var outcome = await RunInTimeAsync(command, run with { Work = work });
+        outcome = await new HistoryKeeper(_plan).CloseAsync(command, run, outcome);
         outcome = await _record.CloseAsync(command, run, outcome);
 
         var next = _plan.SkipWhile(each => each.Name != command.Name).ElementAtOrDefault(1);
@@ -199,12 +206,20 @@ internal sealed class CommandRunner : IAsyncDisposable
     {
         var failure = _failure;
         _failure = null;
-        var next = failure is null ? null : _plan.FirstOrDefault(command => command.RunsAfter(failure));
-        if (next is null) return;
+        if (failure is null) return;
 
-        // The display has shown this command's own failure. The caller gets the first one.
-        Task running = RunAsync(next, interrupt);
-        await running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        var next = _plan.Where(command => command.RunsAfter(failure)).Take(1);
+        if (!DryRun && _plan.Any(command => command is RollServiceCommand)) next = next.Concat(RefusedJob.After(failure));
+
+        foreach (var command in next)
+        {
+            // The display has shown this command's own failure. The caller gets the first one.
+            var running = RunAsync(command, interrupt);
+            await ((Task)running).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+            var isUnchanged = running is { IsCompletedSuccessfully: true, Result.Result: StageResult.Unchanged };
+            if (!isUnchanged && _stop == RunStop.BeforeAnyChange) _stop = RunStop.Failed;
+        }
     }
 
     private async Task TakeLockAsync(IProgress<StageProgress> progress, CancellationToken interrupt)

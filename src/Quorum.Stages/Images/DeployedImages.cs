@@ -3,9 +3,12 @@ using Amazon.ECS.Model;
 using Amazon.SimpleSystemsManagement;
 using Quorum.Aws;
 using Quorum.Clients.Aws;
+using Quorum.Clients.Changes;
+using Quorum.Cluster.Deployments;
 using Quorum.Foundation;
 using Quorum.Registry;
 using Quorum.Rollout;
+using Quorum.Running;
 using Quorum.Settings;
 
 namespace Quorum.Roll;
@@ -53,7 +56,7 @@ public sealed class DeployedImages(IAmazonECS ecs, IAmazonSimpleSystemsManagemen
     });
 
     /// <summary>
-    /// Digests of every image that a task runs, a service names, the last roll found, or one of a slot's newest revisions names.
+    /// Digests of every image that a task runs, a service names, a rollback needs, or one of a slot's newest revisions names.
     /// Null when they cannot all be read: then no image may be deleted.
     /// </summary>
     public Task<IReadOnlyCollection<string>?> DigestsAsync(CancellationToken cancellation) =>
@@ -69,7 +72,9 @@ public sealed class DeployedImages(IAmazonECS ecs, IAmazonSimpleSystemsManagemen
             cancellation))
             revisions.UnionWith(newest);
         revisions.UnionWith(await RecordedAsync(services, cancellation));
+        if (await OfRollbackPointAsync(cancellation) is not { } former) return null;
 
+        revisions.UnionWith(former);
         var named = (await ContainersAsync(revisions, cancellation)).Select(container => DigestOf(container.Image)).ToList();
         if (named.Contains(null)) return null;
         var tasks = await _cluster.TasksAsync([DesiredStatus.RUNNING], cancellation);
@@ -94,6 +99,15 @@ public sealed class DeployedImages(IAmazonECS ecs, IAmazonSimpleSystemsManagemen
             .. (await _cluster.ServicesAsync(cancellation)).Where(service =>
                 service.Status != "INACTIVE" && service.TaskDefinition is { Length: > 0 }),
         ];
+
+    /// <returns>Null when the history cannot be read.</returns>
+    private async Task<IEnumerable<string>?> OfRollbackPointAsync(CancellationToken cancellation)
+    {
+        var records = new RecordStore(ssm, settings.ParameterPath);
+        var deployed = RecordStore.Parse<Deployed>(await records.ReadAsync(RecordName.Deployed, cancellation), HistoryStore.Format);
+        var history = await new HistoryStore(records).ReadAsync(deployed?.History, cancellation);
+        return history.Damage is null ? history.RollbackPoint?.Revisions.Values ?? [] : null;
+    }
 
     private async Task<IEnumerable<string>> RecordedAsync(List<Service> services, CancellationToken cancellation)
     {

@@ -1,6 +1,7 @@
 using Quorum.Capacity;
 using Quorum.Cluster.Expiry;
 using Quorum.Declarations.Deploying;
+using Quorum.History;
 using Quorum.Pipeline;
 using Quorum.Reporting;
 using Quorum.Running;
@@ -28,6 +29,7 @@ internal sealed class StepOutputs(GitHubActions github, RunResults results)
         }
 
         if (results.Busy is not null) github.SetOutput("busy", results.Busy);
+        if (results.Of<HeldBackException>() is not null) github.SetOutput("held-back", "true");
         if (results.CanGoOn) github.SetOutput("go-on", "true");
         if (!report.Succeeded) github.SetOutput("failure", report.Failure);
         github.SetOutput("cluster", report.ClusterName);

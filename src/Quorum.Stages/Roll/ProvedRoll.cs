@@ -6,6 +6,7 @@ using Quorum.Declarations.Deploying;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Pipeline;
+using Quorum.Roll.Points;
 using Quorum.Rollout;
 using Quorum.Rollout.Reshaping;
 using Quorum.Secrets;
@@ -30,6 +31,9 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
     private WriterProof? _proof;
     private string? _whyUnproven;
     private string _withoutBalancer = "";
+
+    /// <summary>A later <c>Rollback</c> takes back what this roll changes.</summary>
+    public bool IsOfADeployment { get; init; }
 
     /// <param name="stage">The name that the outcome gets.</param>
     /// <exception cref="RollEndedException">The roll was rolled back, halted or superseded.</exception>
@@ -109,7 +113,8 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
         // The clock seeds the pauses between two looks, so that a run in virtual time can be repeated.
         var jitter = new Random(context.Clock.Now.GetHashCode());
         var ecs = new ExpiryGuard(site.Ecs, cluster.Renewal(progress), context.Clock);
-        return new(ecs, elasticsearch, site.Store, context.Clock, jitter.NextDouble, history.Journal, owner)
+        var store = new PointKeepingStore(site.Store, new(cluster), IsOfADeployment);
+        return new(ecs, elasticsearch, store, context.Clock, jitter.NextDouble, history.Journal, owner)
         {
             BeforeFirstSet = async (next, cancelled) =>
             {

@@ -16,14 +16,8 @@ internal sealed class SpotRoll(CommandRun run, ProvisionedCluster cluster)
     {
         var names = Words.List(slots.Select(slot => slot.Name));
         run.Progress.Report(new("instances", $"restarting {names} {Reason}"));
-        var store = cluster.Site.Store;
-        var lastRoll = await store.ReadRecordAsync(cluster.PresentGoal, run.Cancellation);
-
         var roll = new ProvedRoll(run.Context, cluster);
         var moved = await roll.RunAsync(stage, await GoalAsync(slots), RollPolicies.For(run.Settings), run.Progress, run.Cancellation);
-
-        // Rollback takes back the roll on record, and this one has changed no revision.
-        if (lastRoll is { End: RollEnd.Completed }) await store.WriteRecordAsync(cluster.PresentGoal, lastRoll, run.Cancellation);
 
         // The stack still has the former purchase option. RollService alone must not apply the checkout's infrastructure.
         if (run.Results.Infra is not null)

@@ -3,6 +3,7 @@ using Quorum.Clients.Changes;
 using Quorum.Cluster;
 using Quorum.Cluster.Deployments;
 using Quorum.Foundation;
+using Quorum.History;
 using Quorum.Infra.Kibana;
 using Quorum.Kibana;
 using Quorum.Pipeline;
@@ -128,7 +129,7 @@ internal sealed class StackUpdate(StageContext context, IProgress<StageProgress>
     {
         // The engine uses no client of ours. It may still meet a lock, so nothing lasts yet.
         await context.Aws.Changes.AnnounceAsync(Change.Prepares);
-        if (IsOfADeployment) await context.Deployed.NoteStackAsync(isDone: false, cancellation);
+        if (IsOfADeployment) await context.Deployed.NoteStackAsync(context.Wanted.Stack, isDone: false, cancellation);
         await RetagAsync(plan, cancellation);
 
         var service = new KibanaService(context.Aws.Ecs, context.Settings.EcsClusterName, context.Clock);

@@ -7,6 +7,7 @@ using Quorum.Logins;
 using Quorum.Pipeline;
 using Quorum.Registry;
 using Quorum.Roll;
+using Quorum.Roll.Back;
 using Quorum.Running;
 using Quorum.Secrets;
 using Quorum.Status;
@@ -147,6 +148,7 @@ internal sealed record RotateSecretsCommand : Command
             cluster.ForgetLogins();
 
             var goal = await cluster.Site.GoalAsync(image, version, register: true, cancellation);
+            goal = await new RunningRevisions(cluster).KeepRollbackAsync(goal, cancellation);
             var policy = RollPolicies.For(run.Settings);
             var roll = new ProvedRoll(run.Context, cluster);
             (_, lastRoll) = await roll.RunAsync(Advice.RollService.Target, goal, policy, run.Progress, cancellation);

@@ -17,6 +17,8 @@ internal sealed class RecordStore(IAmazonSimpleSystemsManagement ssm, string pat
     /// <summary>A standard SSM parameter holds this many bytes.</summary>
     public const int MostBytes = 4096;
 
+    private const int MostNamesInACall = 10;
+
     public static bool Fits(string text) => Encoding.UTF8.GetByteCount(text) <= MostBytes;
 
     /// <returns>Null for a record that is absent or damaged.</returns>
@@ -39,6 +41,20 @@ internal sealed class RecordStore(IAmazonSimpleSystemsManagement ssm, string pat
     public Task<Parameter?> FindAsync(string record, CancellationToken cancellation) => ssm.FindAsync(ParameterOf(record), cancellation);
 
     public async Task<string?> ReadAsync(string record, CancellationToken cancellation) => (await FindAsync(record, cancellation))?.Value;
+
+    /// <returns>The texts in the order of the names, with null for a record that is absent.</returns>
+    public async Task<List<string?>> ReadAllAsync(IEnumerable<string> records, CancellationToken cancellation)
+    {
+        var texts = new List<string?>();
+        foreach (var names in records.Select(ParameterOf).Chunk(MostNamesInACall))
+        {
+            var answer = await AwsFailures.Classify(
+                $"ssm:GetParameters {names[0]}", () => ssm.GetParametersAsync(new() { Names = [.. names] }, cancellation), cancellation);
+            texts.AddRange(names.Select(name => answer.Parameters?.Find(parameter => parameter.Name == name)?.Value));
+        }
+
+        return texts;
+    }
 
     /// <returns>The record's new version, or null when it exists and may not be overwritten.</returns>
     public async Task<long?> WriteAsync(string record, string text, CancellationToken cancellation, bool overwrite = true) => Fits(text)

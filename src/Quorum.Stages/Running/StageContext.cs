@@ -62,6 +62,8 @@ public sealed partial class StageContext(QuorumSettings settings, IClock clock) 
     /// <summary>Returns the run's only object of a type, so that a capability can keep one without this class knowing it.</summary>
     internal T Part<T>(Func<T> make) where T : class => (T)_parts.GetOrAdd(typeof(T), _ => make());
 
+    internal void Forget<T>() => _parts.TryRemove(typeof(T), out _);
+
     /// <summary>Finds this checkout's embedded AWS, replaces it if it is outdated, and resolves <see cref="Settings"/>.</summary>
     /// <returns>True when it was replaced.</returns>
     internal async Task<bool> ReachLocalCloudAsync(CancellationToken cancellation)

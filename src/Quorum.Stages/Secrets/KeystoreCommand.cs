@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.RegularExpressions;
 using Quorum.Cluster;
+using Quorum.Cluster.Deployments;
 using Quorum.Cluster.Security;
 using Quorum.Foundation;
 using Quorum.Images.Config;
@@ -12,7 +13,7 @@ namespace Quorum.Secrets;
 
 /// <summary>Stores or removes a secure setting. The value comes from a file, so that no history or process list has it.</summary>
 internal sealed partial record KeystoreCommand(
-    string Root, string? KeystoreSetting, string? KeystoreFile, bool KeystoreRemove, string? KeystoreOf) : Command
+    string Root, string? KeystoreSetting, string? KeystoreFile, bool KeystoreRemove, string? KeystoreOf, string? KeystoreVersion) : Command
 {
     /// <summary>The size of SSM's largest parameter.</summary>
     private const int MaxBytes = 8 << 10;
@@ -38,6 +39,7 @@ internal sealed partial record KeystoreCommand(
         [
             (nameof(KeystoreSetting), KeystoreSetting, WhyNoSetting()),
             (nameof(KeystoreFile), KeystoreFile is null ? null : "(not shown)", WhyNoValue()),
+            (nameof(KeystoreVersion), KeystoreVersion, WhyNoVersion()),
             (nameof(KeystoreOf), KeystoreOf, (KeystoreOf ?? Kind.Name) == Kind.Name ? null : "expected elasticsearch or kibana"),
         ];
         var problems = from option in options
@@ -58,15 +60,18 @@ internal sealed partial record KeystoreCommand(
         var (store, names) = (cluster.Secrets.Store, cluster.Secrets.Names);
         var removals = new KeystoreRemovals(store, names);
         var parameter = ParameterIn(names);
-        var wanted = KeystoreRemove ? null : TextOf(Content);
+        var wanted = KeystoreRemove ? null : await ValueAsync(store, parameter, run.Cancellation);
 
         var stored = await store.ReadAsync(parameter, run.Cancellation);
         var isRemoved = await removals.IsRemovedAsync(parameter, run.Cancellation);
         if (isRemoved && wanted is null) return StageOutcome.Unchanged(Name, $"{Entry} is removed already").Advising(Advice.Deploy);
-        if (!isRemoved && stored == wanted)
+        var isRejected = wanted is not null && await IsRejectedAsync(run);
+        if (!isRemoved && !isRejected && stored == wanted)
             return StageOutcome.Unchanged(Name, wanted is null ? $"{Entry} is not stored" : $"{Entry} has this value already");
 
         var summary = wanted is null ? await RemoveAsync() : await StoreAsync(wanted);
+        if (isRejected) await run.Context.Deployed.ChangeAsync(now => now.WithSecretStoredAgain(KeystoreSetting!), run.Cancellation);
+
         var outcome = StageOutcome.Changed(Name, summary, ("Parameter", parameter));
         var twin = TwinOf(parameter);
         var lacksTwin = twin is not null && await IsAbsentAsync(twin);
@@ -84,7 +89,7 @@ internal sealed partial record KeystoreCommand(
             await removals.ForgetAsync(parameter, run.Cancellation);
 
             // Each write is a new version, for which the next deployment restarts every node.
-            if (value == stored) return $"cancelled the removal of {Entry}";
+            if (value == stored && isRemoved) return $"cancelled the removal of {Entry}";
 
             await store.WriteSecretAsync(parameter, value, overwrite: true, run.Cancellation);
             return $"stored {Entry}; the next deployment restarts with it";
@@ -92,6 +97,22 @@ internal sealed partial record KeystoreCommand(
 
         async Task<bool> IsAbsentAsync(string name) =>
             await store.ReadAsync(name, run.Cancellation) is null || await removals.IsRemovedAsync(name, run.Cancellation);
+    }
+
+    private async Task<string> ValueAsync(SecretStore store, string parameter, CancellationToken cancellation)
+    {
+        if (KeystoreVersion is null) return TextOf(Content);
+
+        return await store.ReadAsync($"{parameter}:{KeystoreVersion}", cancellation) ?? throw new StageException(
+            $"Nothing was stored, because {parameter} has no version {KeystoreVersion}. SSM keeps the last 100, until it is deleted.",
+            $"store the value from a file: {Advice.Docs("keystore")}");
+    }
+
+    /// <summary>Says whether a rollback keeps the setting off the nodes.</summary>
+    private async Task<bool> IsRejectedAsync(CommandRun run)
+    {
+        var history = (await run.Context.Deployed.ReadRecordAsync(run.Cancellation)).History;
+        return Kind == ImageKind.Elasticsearch && history.RejectedSecrets?.GetValueOrDefault(KeystoreSetting!) > 0;
     }
 
     /// <summary>Returns the other half of the AWS key of an S3 client, or null.</summary>
@@ -115,8 +136,17 @@ internal sealed partial record KeystoreCommand(
         return SecureSettings.IsQuorums(KeystoreSetting) ? "Quorum sets this one itself" : null;
     }
 
+    private string? WhyNoVersion() => KeystoreVersion switch
+    {
+        null => null,
+        _ when KeystoreRemove => "leave it out with --keystore-remove",
+        [not '0', ..] and { Length: < 10 } when KeystoreVersion.All(char.IsAsciiDigit) => null,
+        _ => "expected the number of an earlier version of the setting, e.g. 1",
+    };
+
     private string? WhyNoValue()
     {
+        if (KeystoreVersion is not null) return KeystoreFile is null ? null : "leave it out with --keystore-version";
         if (KeystoreRemove) return KeystoreFile is null ? null : "leave it out with --keystore-remove";
         if (KeystoreFile is null || !File.Exists(Path.Combine(Root, KeystoreFile)))
             return "expected the path of a file that holds the value";

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using Quorum.Foundation;
-using Quorum.Roll.Back;
+using Quorum.Roll.Points;
 using Quorum.Rollout;
 using Quorum.Rollout.Driving;
 
@@ -26,7 +26,7 @@ public sealed class WayBackTests
                 var to = deploys ? 3 + step : Good;
                 record = Roll(record, running, to, slots: chance.Next(1, SlotCount + 1), takesBack: !deploys);
 
-                var back = SlotsToTakeBack.Of(record, GoalOf(Good), Services(running));
+                var back = SlotsToTakeBack.Of(record, GoalOf(Good), Array.ConvertAll(running, Revision));
                 var after = running.Select(
                     (now, slot) => back.Contains(slot) ? record.PreviousOf(slot)!.TaskDefinition : Revision(now));
                 Assert.All(after, revision => Assert.Equal(Revision(Good), revision));
@@ -40,7 +40,7 @@ public sealed class WayBackTests
         int[] running = [2, 2, 2, 2];
         var record = Roll(null, running, to: Good, slots: SlotCount, takesBack: false);
 
-        Assert.True(SlotsToTakeBack.Of(record, GoalOf(Good), Services(running)).IsEmpty);
+        Assert.True(SlotsToTakeBack.Of(record, GoalOf(Good), Array.ConvertAll(running, Revision)).IsEmpty);
     }
 
     [Fact]
@@ -49,7 +49,7 @@ public sealed class WayBackTests
         int[] running = [2, 2, 2, 2];
         var record = Roll(null, running, to: Good, slots: 1, takesBack: false);
 
-        var refusal = Assert.Throws<StageException>(() => SlotsToTakeBack.Of(record, GoalOf(Good), Services(running)));
+        var refusal = Assert.Throws<StageException>(() => SlotsToTakeBack.Of(record, GoalOf(Good), Array.ConvertAll(running, Revision)));
 
         Assert.Contains("It came as far as es-0.", refusal.Message, StringComparison.Ordinal);
     }

@@ -60,7 +60,7 @@ public sealed class RenewalGuardTests : Story
         Assert.Equal(Nothing, await RenewedByAsync(RestoreAsync));
 
         await Lab.PassAsync(100 * Day);
-        Assert.Matches("the nodes' certificates expired", (await RollbackRefusalAsync(revision: null))?.Message);
+        Assert.Matches("the nodes' certificates expired", (await Lab.RunAsync("Rollback")).Output);
         Assert.Equal($"{Ca} {Nodes}", await RenewedByAsync(RestoreAsync));
     }
 
@@ -90,16 +90,13 @@ public sealed class RenewalGuardTests : Story
     });
 
     [Fact]
-    public async Task HttpsCertificate_OfAFormerRevision_HasItsOwnEndAndThenStopsARollback()
+    public async Task HttpsCertificate_OfAFormerRevision_HasItsOwnEnd()
     {
         var ca = new TeamCa(Lab.Clock.Now);
         var former = await SwitchHttpsAsync(ca, days: 30);
         var present = await SwitchHttpsAsync(ca, days: 90);
         await Lab.PassAsync(31 * Day);
 
-        Assert.Matches("es-a1 ran with an HTTPS certificate that expired", (await RollbackRefusalAsync(former))?.Message);
-        Assert.Null(await RollbackRefusalAsync(present));
-        Assert.Null(await RollbackRefusalAsync(revision: null));
         await Lab.OnClusterAsync(async (context, cluster) =>
         {
             Assert.Equal(["es-a1"], (await LivesAsync(cluster.Certificates, former)).ExpiredSlots);
@@ -225,12 +222,6 @@ public sealed class RenewalGuardTests : Story
             return (await cluster.Site.WithPresentCertificatesAsync((await LivesAsync()).State, Lab.Cancellation))[Slots[0]];
         });
     }
-
-    private Task<Exception?> RollbackRefusalAsync(string? revision) => Lab.OnClusterAsync(async cluster =>
-    {
-        var earlier = new Goal(Lab.ClusterName, cluster.PresentGoal.Slots.Select(slot => slot with { Target = revision }));
-        return await Record.ExceptionAsync(() => cluster.Renewal(Lab.Quiet).RequireValidAsync(earlier, Lab.Cancellation));
-    });
 
     private Task<bool> DeleteAsync(Func<SecretNames, IEnumerable<string>> parameters) => Lab.OnClusterAsync(async cluster =>
     {

@@ -35,7 +35,7 @@ public sealed class RenewalTests : Story
 
         Assert.Matches("RollService +Unchanged", await AsAsync("deploy", "Deploy"));
         Assert.False(await WouldTheWeeklyRunDeployAsync());
-        Assert.Contains("only renewed the certificates", (await Lab.RunAsync("Rollback")).Output);
+        Assert.Contains("no roll to take back", (await Lab.RunAsync("Rollback")).Output);
         await Lab.PassAsync(200 * Day);
         Assert.Equal(Lab.BookCount, await CountAsync(application));
     }
@@ -112,7 +112,7 @@ public sealed class RenewalTests : Story
         await AsAsync("deploy", "Deploy");
 
         await Lab.PassAsync(10 * Day);
-        Assert.Contains($"HTTPS certificate that expired on {Ending.Day(first)}", (await Lab.RunAsync("Rollback")).Output);
+        Assert.Contains("new certificates and new instances are not taken back", (await Lab.RunAsync("Rollback")).Output);
 
         await Lab.PassAsync(30 * Day);
         var status = await Lab.RunAsAsync("nightly", "Status");

@@ -256,6 +256,9 @@ public sealed class DeployRoleTests(DeployRoleTests.Run run) : IClassFixture<Dep
             await ecr.PutImageTagMutabilityAsync(new() { RepositoryName = name, ImageTagMutability = "MUTABLE" });
             await ecr.PutImageScanningConfigurationAsync(
                 new() { RepositoryName = name, ImageScanningConfiguration = new() { ScanOnPush = false } });
+
+            // The correction ends the rollback that is in effect.
+            lab.ConfigureRecovery("41mb");
             lab.BreakConfiguration();
             await Assert.ThrowsAsync<Quorum.Roll.RollEndedException>(() => lab.DeployAsync());
             await lab.OnClusterAsync((_, cluster) => cluster.LogsAsync("es-a1", default));

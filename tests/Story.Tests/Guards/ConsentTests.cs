@@ -3,7 +3,6 @@ using Quorum.Cluster.Deployments;
 using Quorum.Foundation;
 using Quorum.History;
 using Quorum.Pipeline;
-using Quorum.Roll.Back;
 using Quorum.Settings;
 using Quorum.Stack;
 using Quorum.Stories.Stack;
@@ -46,16 +45,20 @@ public sealed class ConsentTests : Story
 
     [Fact]
     [FromNothing]
-    public void Rollback_InEffect_YieldsOnlyToOtherContentOrTypedConsent()
+    public void Rollback_InEffect_YieldsOnlyToARevertOrTypedConsent()
     {
         Lab.PutOption("allow", "rolled-back");
-        var deployed = new Deployed { Rejected = new("bad") };
-        using var fromAFile = new StageContext(Lab.Settings, Lab.Clock);
-        using var typed = new StageContext(Typed, Lab.Clock);
+        var deployed = new Deployed { Nodes = new("good"), Rejected = new("bad") };
 
-        Assert.NotNull(StandingRollback.Against("bad", deployed, fromAFile));
-        Assert.Null(StandingRollback.Against("fixed", deployed, fromAFile));
-        Assert.Null(StandingRollback.Against("bad", deployed, typed));
+        Assert.True(IsHeld("bad", Lab.Settings));
+        Assert.False(IsHeld("good", Lab.Settings));
+        Assert.False(IsHeld("bad", Typed));
+
+        bool IsHeld(string content, QuorumSettings settings)
+        {
+            var verdict = RollbackVerdict.Of(new(deployed, content, Manifest.Empty));
+            return new NextDeployment(new(deployed, new()), new(settings), Manifest.Empty, content, verdict).IsHeld;
+        }
     }
 
     [Fact]
@@ -82,7 +85,7 @@ public sealed class ConsentTests : Story
         var older = Lab.Commit("Begin");
         Lab.Commit("Continue");
         using var context = new StageContext(Lab.Settings, Lab.Clock);
-        await context.Deployed.NoteStackAsync(isDone: true, Lab.Cancellation);
+        await context.Deployed.NoteStackAsync(context.Wanted.Stack, isDone: true, Lab.Cancellation);
         Lab.SwitchTo(older);
         var withAccess = Lab.Settings.WithInfraOptions("bastion=true;bastionSshCidr=203.0.113.0/24");
 

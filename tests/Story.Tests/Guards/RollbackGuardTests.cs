@@ -1,9 +1,9 @@
 using Quorum.Cluster;
 using Quorum.Cluster.Deployments;
 using Quorum.Foundation;
+using Quorum.History;
 using Quorum.Pipeline;
 using Quorum.Roll.Back;
-using Quorum.Rollout;
 using Quorum.Running;
 
 namespace Quorum.Stories.Guards;
@@ -13,43 +13,29 @@ public sealed class RollbackGuardTests : Story
     [Fact]
     public async Task Rejection_OfTheRollThatWasTakenBack_OutlastsAnOlderCommitWithOtherContent()
     {
-        using var context = new StageContext(Lab.Settings, Lab.Clock);
-        var store = context.Deployed;
         var older = Lab.Commit("Begin");
-        Lab.Commit("Break the nodes");
-        await store.NoteNodesAsync("bad", "roll-1", Lab.Cancellation);
-
-        Assert.Null(await RejectedAfterAsync(store.NoteRollbackAsync("roll-12", Lab.Cancellation)));
-        Assert.Equal("bad", await RejectedAfterAsync(store.NoteRollbackAsync("roll-1", Lab.Cancellation)));
+        Lab.ConfigureRecovery("70mb");
+        var bad = Lab.Commit("Break the nodes");
+        await Lab.MustAsync("Deploy");
+        await Lab.MustAsync("Rollback");
 
         Lab.SwitchTo(older);
-        Assert.Equal("bad", await RejectedAfterAsync(store.NoteNodesAsync("good", "roll-2", Lab.Cancellation)));
-        Assert.Null(await RejectedAfterAsync(store.NoteNodesAsync("bad", "roll-3", Lab.Cancellation)));
+        await Lab.MustAsync("Deploy");
+        Lab.SwitchTo(bad);
 
-        async Task<string?> RejectedAfterAsync(Task note)
-        {
-            await note;
-            return (await store.ReadAsync(Lab.Cancellation)).Rejected?.Content;
-        }
+        Assert.Matches("RollService +Unchanged", (await Lab.MustAsync("Deploy")).Output);
     }
 
     [Fact]
     public async Task Rollback_ToAnEarlierPatch_IsRefusedAndEvenWithConsentSparesAHealthyNode()
     {
-        using var context = new StageContext(Lab.Settings, Lab.Clock);
-        var site = (await context.ReadClusterAsync(Lab.Cancellation)).Site;
-        var revisions = await site.CurrentAsync(Lab.Cancellation);
-        var previous = new PreviousRevision(revisions["es-a1"], new(8, 19, 0));
-        var record = new RollRecord { RollId = "roll-1", Fingerprint = "goal", End = RollEnd.Halted, Previous = [previous, null, null] };
-        await site.Store.WriteRecordAsync(site.Present, record.Open(SlotSet.Of(0)), Lab.Cancellation);
+        await Lab.MustAsync("Deploy --elasticsearch-version 8.17.3");
 
-        var refusal = await Assert.ThrowsAsync<StageException>(ReadGoalAsync);
-        Lab.Set("AllowVersions", "downgrade");
+        var refused = await Lab.RunAsync("Rollback");
+        var allowed = await Lab.RunAsync("Rollback --allow-versions downgrade");
 
-        Assert.Contains("an older version cannot use its data path", refusal.Message);
-        Assert.Null((await ReadGoalAsync()).Slots[0].Target);
-
-        Task<Goal> ReadGoalAsync() => new EarlierGoal(site, context.EcsCluster, Lab.Settings).ReadAsync(Lab.Cancellation);
+        Assert.Contains("an older version cannot use its data path", refused.Output);
+        Assert.Contains("no slot was restarted", allowed.Output);
     }
 
     [Fact]
@@ -57,18 +43,18 @@ public sealed class RollbackGuardTests : Story
     {
         using var context = new StageContext(Lab.Settings, Lab.Clock);
         var infra = (await context.ReadClusterAsync(Lab.Cancellation)).Infra;
-        var command = new HeldRollCommand(StandingRollback.Against("bad", new() { Rejected = new("bad") }, context)!);
+        var command = new HeldRollCommand(new(new(new() { Rejected = new("bad") }, new()), context.Wanted, Manifest.Empty, "bad", null));
 
         foreach (var slot in new[] { infra.Slots[2] with { Leaving = true }, infra.Slots[2] with { Name = "es-c2" } })
         {
             var cluster = new ProvisionedCluster(context, infra with { Slots = [.. infra.Slots.Take(2), slot] });
-            var refusal = await Assert.ThrowsAsync<StageException>(() => command.RunOnAsync(context, cluster));
+            var refusal = await Assert.ThrowsAsync<HeldBackException>(() => command.RunOnAsync(context, cluster));
 
             Assert.Contains("No slot was added or removed", refusal.Message);
         }
     }
 
-    private sealed record HeldRollCommand(StandingRollback Rollback) : Command
+    private sealed record HeldRollCommand(NextDeployment Next) : Command
     {
         public override Effect Effect => Effect.ChangesCluster;
 
@@ -77,6 +63,6 @@ public sealed class RollbackGuardTests : Story
         public override Task<StageOutcome> PreviewAsync(CommandRun run) => throw new NotSupportedException();
 
         public override async Task<StageOutcome> RunAsync(CommandRun run) =>
-            (await Rollback.RollAsync(run, await run.ClusterAsync(), Name)).Outcome;
+            (await new StandingRollback(Next, await run.ClusterAsync()).RollAsync(run, Name)).Outcome;
     }
 }

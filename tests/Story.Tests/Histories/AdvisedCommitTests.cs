@@ -58,6 +58,19 @@ public sealed class AdvisedCommitTests : Story
     }
 
     [Fact]
+    public async Task Advice_AfterTheDeployedEditsWereCommitted_SwitchesToThatCommit()
+    {
+        Lab.ConfigureRecovery("70mb");
+        Lab.Copy.Write("images/elasticsearch/config/wörter.txt", "novel, book");
+        File.Delete(Lab.At(Crew.Policy));
+        await Lab.MustAsync("Deploy");
+        var committed = Lab.Commit("Recover faster");
+        await Crew.PushAsync(() => Lab.ConfigureRecovery("80mb"));
+
+        Assert.Contains($"git switch --detach {committed[..8]} && ./build.sh Deploy", await AdviceToDeployAsync());
+    }
+
+    [Fact]
     public async Task Advice_AfterTheTeamsOwnResourcesWereProvisioned_KeepsTheStack()
     {
         await Crew.PushAsync(() => Lab.Copy.Write("infra/Queue.txt", "A resource of the team."));

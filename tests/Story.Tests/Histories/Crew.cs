@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Quorum.Clients.Changes;
 using Quorum.Clients.Git;
+using Quorum.Infra;
 using Quorum.LocalCloud.Ssm;
 
 namespace Quorum.Stories.Histories;
@@ -74,6 +75,9 @@ internal sealed class Crew(Lab lab)
         return run;
     }
 
+    public async Task<bool> CanLogInAsync(string name) =>
+        (await lab.GetAsync("/_security/user")).AsObject().Any(user => user.Key.Contains(name) && (bool)user.Value!["enabled"]!);
+
     /// <summary>Changes the text of the record of what is deployed.</summary>
     public void Rewrite(Func<string, string> change) => lab.World.Do(() =>
     {
@@ -81,6 +85,10 @@ internal sealed class Crew(Lab lab)
         var record = parameters.Find(lab.Settings.ParameterPath + RecordName.Deployed)!;
         parameters.Put(record with { Kept = change(record.Kept) });
     });
+
+    /// <summary>Leaves only what release 1.3.0 recorded.</summary>
+    public void RecordAsTheLastRelease() => Rewrite(text =>
+        Regex.Replace(text, "\"(manifest|history|beforeRejected)\"", "\"unknown-$1\"").Replace(QuorumRelease.Own, "1.3.0"));
 
     private void SwapTheDesks() =>
         Rewrite(text => Regex.Replace(text, @"(?<=edited-in )\w+", place => string.Concat(place.Value.Reverse())));

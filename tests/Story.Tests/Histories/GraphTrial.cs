@@ -13,15 +13,20 @@ namespace Quorum.Stories.Histories;
 /// <item>A job at the newest commit of main is never asked, once main has all that was deployed.</item>
 /// <item>A rollback stands until the configuration that failed has changed.</item>
 /// <item>The advice of a look names no commit that is gone, and changes nothing that was deployed.</item>
+/// <item>No run undoes a setting or a file of a hotfix that its history lacks.</item>
+/// <item>A rollback brings the former image back, whatever has restarted the nodes since.</item>
+/// <item>A job renews the certificates, even if it is refused.</item>
+/// <item>After each move, any one node can be stopped and comes back.</item>
 /// </list>
 /// </summary>
 internal sealed partial class GraphTrial(Lab lab, SeededRandom chance)
 {
-    private const string Branch = "hotfix";
+    private const string Branch = "hotfix", OwnFile = "images/elasticsearch/config/jvm.options.d/graph.options";
 
     private readonly Crew _crew = new(lab);
     private readonly List<string> _commits = [];
     private Hotfix? _hotfix;
+    private List<string> _ofTheHotfix = [];
     private int _number;
     private int _days = 7;
     private int _volumeSize = 100;
@@ -36,28 +41,50 @@ internal sealed partial class GraphTrial(Lab lab, SeededRandom chance)
     public async Task PlayAsync(int moves, Action? plantedBug = null)
     {
         _commits.Add(_crew.Head);
-        Func<Task>[] usual = [PushAsync, PushAsync, RunAgainAsync, DeployFromADeskAsync, LookAsync, RollBackAsync, ProvisionAsync];
+        Func<Task>[] usual =
+        [
+            PushAsync, PushAnyEditAsync, PushAnyEditAsync, RunAgainAsync, DeployFromADeskAsync, LookAsync, RollBackAsync, RollBackAsync,
+            ProvisionAsync, ChangeASecretAsync, RestartAsync, RenewAsync, SufferAnOutageAsync,
+        ];
         for (var move = 0; move < moves; move++)
         {
             plantedBug?.Invoke();
             lab.Begin(TimeSpan.FromHours(2));
             Func<Task> ofTheHotfix = _hotfix is null ? FixAsync : MergeAsync;
-            var next = Pick<Func<Task>>([.. usual, ofTheHotfix, ofTheHotfix]);
+            var next = Pick<Func<Task>>([.. usual, ofTheHotfix, ofTheHotfix, ofTheHotfix]);
             Moves.Add(next.Method.Name[..^"Async".Length]);
             await next();
+            await StopANodeAsync();
         }
     }
 
     private async Task PushAsync()
     {
         // The hotfix changes the users and the retention, and a conflict would be a person's to decide.
-        Action[] edits = [Nothing, SwapThePipeline, Reconfigure];
+        Action[] edits = [Nothing, Comment, SwapThePipeline, Reconfigure];
         if (_hotfix is null) edits = [.. edits, ShortenOrEndBob];
 
         var edit = Pick(edits);
         Moves[^1] += $" {edit.Method.Name}";
         _commits.Add(await _crew.PushAsync(edit));
         await DeployMainAsync();
+    }
+
+    private async Task PushAnyEditAsync()
+    {
+        // Git could not merge two edits of the lab's parameter file, which has one line.
+        if (_hotfix is not null) await MergeAsync();
+        else await DeployMainAsync();
+
+        var edit = await AnyEditAsync("--allow rolled-back");
+        _commits.Add(await _crew.PushAsync(() => edit.Apply(lab)));
+        var run = await _crew.InTheJobAsync("Deploy");
+        Require(_rejected?.Intersect(await DigestsAsync()).Any() != true, "what was rolled back runs again");
+        if (run.Succeeded) return;
+
+        Require(_rejected is not null && run.Output.Contains("rejected: "), $"a team that only merges was stopped: {run.Output}");
+        await lab.MustAsync(PrintedAdvice.First(run.Output, "revert or correct")!.Commands[0]);
+        (_rejected, _mayHaveRejected) = (null, false);
     }
 
     private async Task DeployMainAsync()
@@ -67,17 +94,12 @@ internal sealed partial class GraphTrial(Lab lab, SeededRandom chance)
         if (run.Succeeded) _mayHaveRejected = _rejected is not null;
     }
 
-    private async Task RunAgainAsync()
-    {
-        await JudgedAsync(() => _crew.InTheJobAsync("Deploy", Pick(_commits)), isNewest: false);
-
-        // An older configuration may be deployed, and that is another one than what failed.
-        _rejected = null;
-    }
+    private async Task RunAgainAsync() => await JudgedAsync(() => _crew.InTheJobAsync("Deploy", Pick(_commits)), isNewest: false);
 
     private async Task DeployFromADeskAsync()
     {
-        _crew.SwitchTo("main");
+        // Without a new commit, main would be older than the hotfix, and a person may go back to it.
+        _commits.Add(await _crew.PushAsync());
         lab.Copy.Write("shop/notes.md", "Another team's edit.");
 
         // A desk may take its own uncommitted edits back.
@@ -89,8 +111,10 @@ internal sealed partial class GraphTrial(Lab lab, SeededRandom chance)
     private async Task FixAsync()
     {
         await DeployMainAsync();
-        var hotfix = new Hotfix(
-            Pick([Desk.Ann, Desk.Ben]), Pick([true, true, false]), $"oncall{++_number}", _days + 100, Pick([true, false]));
+        var hotfix = new Hotfix(Pick([Desk.Ann, Desk.Ben]), Pick([true, true, false]), await AnyEditAsync(), User: null, _days, false);
+        if (Pick([true, false])) hotfix = hotfix with { User = $"oncall{++_number}", Days = _days + 100, EndsBob = Pick([true, false]) };
+
+        var before = await FingerprintAsync();
         Moves[^1] += $" {hotfix}";
         _crew.SwitchTo("main");
         if (hotfix.IsCommitted) lab.Git("switch", "--create", Branch);
@@ -100,6 +124,7 @@ internal sealed partial class GraphTrial(Lab lab, SeededRandom chance)
         var run = await _crew.AtAsync(hotfix.Desk, "Deploy");
         Require(run.Succeeded, $"the hotfix was stopped: {run.Output}");
         _hotfix = hotfix;
+        _ofTheHotfix = [.. (await FingerprintAsync()).Except(before)];
     }
 
     private async Task MergeAsync()
@@ -130,12 +155,18 @@ internal sealed partial class GraphTrial(Lab lab, SeededRandom chance)
         if (_hotfix is not null || _mayHaveRejected) return;
 
         await DeployMainAsync();
+        var good = await DigestsAsync();
+        if (Pick([true, false])) await StoreOrRemoveASecretAsync();
         _commits.Add(await _crew.PushAsync(Reconfigure));
         await DeployMainAsync();
         var bad = await DigestsAsync();
+        await Pick<Func<Task>>([StopANodeAsync, RestartAsync, RenewAsync, SufferAnOutageAsync])();
         var run = await _crew.AtAsync(Pick([Desk.Ann, Desk.Ben]), "Rollback");
         Require(run.Succeeded, run.Output);
         (_rejected, _mayHaveRejected) = (bad, true);
+
+        foreach (var command in PrintedAdvice.First(run.Output)?.Commands ?? []) await lab.MustAsync(command);
+        Require(good.SequenceEqual(await DigestsAsync()), "the rollback has not brought the former image back");
     }
 
     /// <summary>The on-call enlarges the disks, while main has another change that waits for its reviewers.</summary>
@@ -174,7 +205,9 @@ internal sealed partial class GraphTrial(Lab lab, SeededRandom chance)
         var before = await Holdings.ReadAsync(lab);
         var run = await deploy();
         RequireNoLoss(before, await Holdings.ReadAsync(lab), isNewest);
-        if (isNewest) Require(_rejected?.Intersect(await DigestsAsync()).Any() != true, "what was rolled back runs again");
+        Require(_rejected?.Intersect(await DigestsAsync()).Any() != true, "what was rolled back runs again");
+        var undone = _hotfix is null ? [] : _ofTheHotfix.Except(await FingerprintAsync()).ToList();
+        Require(undone is [], $"it took away the hotfix's {string.Join(", ", undone)}");
         return run;
     }
 
@@ -190,7 +223,8 @@ internal sealed partial class GraphTrial(Lab lab, SeededRandom chance)
 
     private void Apply(Hotfix hotfix)
     {
-        _crew.AddUser(hotfix.User);
+        hotfix.Edit.Apply(lab);
+        if (hotfix.User is not null) _crew.AddUser(hotfix.User);
         _crew.Retain(hotfix.Days);
         if (hotfix.EndsBob) _crew.RemoveUser("bob");
     }
@@ -202,15 +236,24 @@ internal sealed partial class GraphTrial(Lab lab, SeededRandom chance)
     private void SwapThePipeline()
     {
         var pipelines = lab.At("cluster/ingest");
-        foreach (var file in Directory.Exists(pipelines) ? Directory.GetFiles(pipelines) : []) File.Delete(file);
+        foreach (var file in Directory.Exists(pipelines) ? Directory.GetFiles(pipelines) : [])
+        {
+            if (Path.GetFileName(file) != "shop.json") File.Delete(file);
+        }
+
 
         lab.Copy.Write($"cluster/ingest/step{++_number}.json", """{"processors":[]}""");
     }
 
     private void Reconfigure()
     {
-        lab.ConfigureRecovery($"{50 + ++_number}mb");
+        lab.Copy.Write(OwnFile, $"-Dgraph.step={++_number}\n");
         _rejected = null;
+    }
+
+    private void Comment()
+    {
+        if (File.Exists(lab.At(OwnFile))) File.AppendAllText(lab.At(OwnFile), "# Ask the search team first.\n");
     }
 
     private void ShortenOrEndBob()
@@ -230,5 +273,5 @@ internal sealed partial class GraphTrial(Lab lab, SeededRandom chance)
     [GeneratedRegex(@"git switch --detach (\w+)")]
     private static partial Regex Switching { get; }
 
-    private sealed record Hotfix(Desk Desk, bool IsCommitted, string User, int Days, bool EndsBob);
+    private sealed record Hotfix(Desk Desk, bool IsCommitted, Edit Edit, string? User, int Days, bool EndsBob);
 }

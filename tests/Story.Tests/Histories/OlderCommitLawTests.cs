@@ -3,7 +3,7 @@ using static Quorum.Testing.PromiseBrokenException;
 namespace Quorum.Stories.Histories;
 
 /// <summary>
-/// The law: an older commit takes nothing away unasked, in a workflow too. It is stopped only where it would, the advice
+/// The law: an older commit that a person chose takes nothing away unasked. It is stopped only where it would, the advice
 /// of the refusal gets it through, and it says that it goes back.
 /// </summary>
 public sealed class OlderCommitLawTests
@@ -129,7 +129,7 @@ public sealed class OlderCommitLawTests
         return true;
 
         Task<LabRun> RunAsync(string command) =>
-            origin is Origin.Job or Origin.ShallowJob ? lab.RunInJobAsync(command) : lab.RunAsync(command);
+            origin is Origin.Job or Origin.ShallowJob ? lab.RunInJobAsync(command, $$"""{"commit":"{{older}}"}""") : lab.RunAsync(command);
     }
 
     /// <summary>No commit may downgrade, or shrink a volume. Whatever a new one may do, an older one may too.</summary>

@@ -139,8 +139,8 @@ public sealed class RemovalGuardTests : Story
     private async Task NoteAsync()
     {
         using var context = new StageContext(Lab.Settings, Lab.Clock);
-        await context.Deployed.NoteStackAsync(isDone: true, Lab.Cancellation);
-        await context.Deployed.NoteDefinitionsAsync("its content", Lab.Cancellation);
+        await context.Deployed.NoteStackAsync(context.Wanted.Stack, isDone: true, Lab.Cancellation);
+        await context.Deployed.NoteDefinitionsAsync("its content", context.Wanted.Definitions, Lab.Cancellation);
     }
 
     private Task<string[]> InfraLostAsync() =>

@@ -40,7 +40,7 @@ public sealed class SecureSettingRemovalTests : Story
         await Lab.MustAsync("Deploy");
         await Lab.MustAsync(Restart);
 
-        Assert.Contains("restart es-a1, es-b1, es-c1: to remove secure settings", plan.Output);
+        Assert.Contains($"restart es-a1, es-b1, es-c1: for the changed keystore: {Setting}", plan.Output);
         Assert.Null(Parameters.Find(Parameter));
         Assert.Contains("every slot already runs its revision", (await Lab.MustAsync("Deploy")).Output);
         Assert.All(Lab.Slots(await Lab.StatusAsync()), slot => Assert.Equal(good, slot.Digest));
@@ -103,19 +103,17 @@ public sealed class SecureSettingRemovalTests : Story
     }
 
     [Fact]
-    public async Task Rollback_ToARevisionWithADeletedSetting_StopsNothingUntilItIsStoredAgain()
+    public async Task Rollback_ToARevisionWithADeletedSetting_DropsTheSetting()
     {
+        var good = Lab.Slot(await Lab.StatusAsync(), "es-a1").Digest;
         await Lab.MustAsync(Remove);
         Lab.ConfigureRecovery("70mb");
         await Lab.MustAsync("Deploy");
-        var tasks = await Lab.TasksAsync();
 
-        var refused = await Lab.RunAsync("Rollback");
+        var rollback = await Lab.MustAsync("Rollback");
 
-        Assert.Contains($"Keystore --keystore-setting {Setting}", refused.Output);
-        Assert.Equal(tasks, await Lab.TasksAsync());
-        await Lab.MustAsync(Store);
-        await Lab.MustAsync("Rollback");
+        Assert.Contains($"{Setting} was removed, and does not come back", rollback.Output);
+        Assert.All(Lab.Slots(await Lab.StatusAsync()), slot => Assert.Equal(good, slot.Digest));
     }
 
     [Theory]

@@ -30,6 +30,7 @@ internal static class Situations
         new("wipe-slot", "WipeSlot --slot-to-wipe es-a1") { SetUp = lab => lab.StopAsync("es-a1") },
         new("start-slots", "StartSlots") { SetUp = lab => lab.StopAsync("es-a1", "es-b1"), Others = ["Deploy"] },
         new("renew-certificates", "RenewCertificates") { SetUp = ExpireAsync, Others = ["StartSlots"] },
+        new("renew-due", "RenewDue") { SetUp = lab => lab.PassAsync(TimeSpan.FromDays(300)) },
         new("smoke", "Smoke"),
         new("test-alarm", "TestAlarm") { SetUp = SubscribeAsync },
         new("keystore", $"Keystore --keystore-setting s3.client.other.secret_key --keystore-file {Lab.ConfigFile}"),

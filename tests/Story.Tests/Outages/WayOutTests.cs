@@ -53,7 +53,7 @@ public sealed class WayOutTests : Story
         Assert.Empty(afterOne.Intersect(afterAll));
         Assert.Equal(1 + 3, (await Lab.EndedAsync()).Count(task => task.Group.StartsWith("service:", StringComparison.Ordinal)));
 
-        Assert.Contains("only restarted slots", (await Lab.RunAsync("Rollback")).Output);
+        Assert.Contains("no roll to take back", (await Lab.RunAsync("Rollback")).Output);
         await Lab.MustAsync("Deploy");
         Assert.Equal(afterAll, await Lab.TasksAsync());
     }

@@ -196,6 +196,7 @@ internal static class FailureTests
 
     private static async Task<Sight> EcsAloneAsync(Lab lab)
     {
+        var good = await File.ReadAllTextAsync(lab.ConfigPath);
         lab.ConfigureRecovery("60mb");
         var before = await lab.TasksBySlotAsync();
         await lab.MustDeployAsync();
@@ -216,6 +217,9 @@ internal static class FailureTests
         Require(healed.Count == voters.Length, "a slot that was cut off was not restarted");
         var after = await lab.TasksBySlotAsync();
         Require(before.All(slot => Revision(after[slot.Key]) == Revision(slot.Value)), "a slot does not run its earlier revision");
+
+        // The next trial shares the cluster, and could deploy nothing beside the rejected change.
+        await File.WriteAllTextAsync(lab.ConfigPath, good);
         return new(string.Join(" → ", report.Sets.Select(set => string.Join(" ", set))), Seconds: report.Seconds);
     }
 

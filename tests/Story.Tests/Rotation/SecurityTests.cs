@@ -141,12 +141,10 @@ public sealed class SecurityTests : Story
         }
         Assert.Empty(Lab.FilesWith([after.Smoke.Password, after.Admin.Password, before.Smoke.Password, before.Admin.Password]));
 
-        // What ran before has certificates that do not exist any more: said before a slot is touched, and not by a node that does not
-        // start.
+        // A rotation is no deployment, and its former certificates do not exist any more.
         var tasks = await Lab.TasksAsync();
         var back = await Assert.ThrowsAsync<StageException>(() => Lab.RollbackAsync());
-        Assert.Contains("ran with certificates that have been rotated since (/tls/1/es-", back.Message, StringComparison.Ordinal);
-        Assert.Contains("deploy the version or configuration that you want back", back.WayOut, StringComparison.Ordinal);
+        Assert.Contains("new certificates and new instances are not taken back", back.Message, StringComparison.Ordinal);
         Assert.Equal(tasks, await Lab.TasksAsync());
 
         await Lab.SmokeAsync(direct);

@@ -3,6 +3,7 @@ using Quorum.Cluster.Records;
 using Quorum.LocalCloud.Apply;
 using Quorum.LocalCloud.Resources;
 using Quorum.Pipeline;
+using Quorum.Stories.Histories;
 using Quorum.Stories.Outages;
 using Quorum.Stories.Stack.Company;
 using Quorum.Testing.Machine;
@@ -124,6 +125,23 @@ public sealed class SpotTests : CompanyStory
         Assert.Empty(OnSpot);
 
         await InTheWorkflowAsync("Rollback");
+
+        Assert.Equal(revisions, Lab.Revisions(await Lab.TasksAsync()));
+    }
+
+    [Fact]
+    public async Task Rollback_AfterAKilledMoveOffSpot_TakesBackTheDeploymentOfTheLastRelease()
+    {
+        var revisions = Lab.Revisions(await Lab.TasksAsync());
+        Lab.ConfigureRecovery("70mb");
+        await Lab.MustAsync("Deploy");
+        new Crew(Lab).RecordAsTheLastRelease();
+        await MoveToSpotAsync(Lab);
+        await new Runner { DiesAfter = Terminate }.RunAsync(() => Lab.RunAsync("Deploy"));
+        await Lab.PassAsync(TimeSpan.FromMinutes(20));
+        await Lab.MustAsync("Deploy");
+
+        await Lab.MustAsync("Rollback");
 
         Assert.Equal(revisions, Lab.Revisions(await Lab.TasksAsync()));
     }

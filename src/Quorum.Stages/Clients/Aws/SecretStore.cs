@@ -24,7 +24,7 @@ public sealed class SecretStore(IAmazonSimpleSystemsManagement ssm, Redaction re
             if (answer.Parameter.Type == ParameterType.SecureString) redaction.Add(answer.Parameter.Value);
             return answer.Parameter.Value;
         }
-        catch (ParameterNotFoundException)
+        catch (Exception missing) when (missing is ParameterNotFoundException or ParameterVersionNotFoundException)
         {
             return null;
         }

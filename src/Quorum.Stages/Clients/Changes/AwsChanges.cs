@@ -35,6 +35,5 @@ internal sealed class AwsChanges(ChangeWatch watch) : PipelineHandler
         _ => Change.Lasts,
     };
 
-    private static Change OfParameter(string name) =>
-        RecordName.Bookkeeping.Any(record => name.EndsWith(record, StringComparison.Ordinal)) ? Change.None : Change.Lasts;
+    private static Change OfParameter(string name) => RecordName.IsBookkeeping(name) ? Change.None : Change.Lasts;
 }

@@ -7,6 +7,7 @@ internal static class RecordName
     public const string Curl = "/roll/curl";
     public const string Deployed = "/roll/deployed";
     public const string DeployedCommit = "/roll/deployed-commit";
+    public const string History = "/roll/history";
     public const string KeystoreRemovals = "/roll/keystore-removals";
     public const string LastDrain = "/roll/last-drain";
     public const string Lock = "/roll/lock";
@@ -18,5 +19,9 @@ internal static class RecordName
     public const string UnderWay = "/roll/under-way";
 
     /// <summary>These only tell about runs, so to write them changes nothing of the cluster.</summary>
-    public static readonly string[] Bookkeeping = [Deployed, DeployedCommit, Lock, Stack, UnderWay];
+    private static readonly string[] Bookkeeping = [Deployed, DeployedCommit, Lock, Stack, UnderWay];
+
+    public static bool IsBookkeeping(string parameter) =>
+        parameter.Contains($"{History}/", StringComparison.Ordinal)
+        || Bookkeeping.Any(record => parameter.EndsWith(record, StringComparison.Ordinal));
 }

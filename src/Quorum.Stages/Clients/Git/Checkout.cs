@@ -13,6 +13,9 @@ internal sealed class Checkout(string root)
     /// <summary>A search through the history looks at this many of the commits that changed the cluster's files.</summary>
     private const int MostCommits = 50;
 
+    /// <summary>Windows limits the length of a command line.</summary>
+    private const int MostPathsInACall = 100;
+
     /// <summary>Only these folders go into a deployment. Other teams may have others in the same repository.</summary>
     private static readonly string[] OwnFolders = [".nuke", "build", "cluster", "images", "infra"];
 
@@ -75,6 +78,25 @@ internal sealed class Checkout(string root)
     /// <summary>Returns a short hash of the cluster's files in a commit. A squash or a rebase that changes none of them keeps it.</summary>
     public string FilesOf(string commit) => ShortHash.Of(Ask(["ls-tree", commit, "--", .. OwnFolders]) ?? commit);
 
+    /// <summary>Returns a hash of the uncommitted edits to the cluster's files. A commit of just these edits has the same.</summary>
+    public string Edits()
+    {
+        var untracked = Paths(["ls-files", "-z", "--others", "--exclude-standard", "--", .. OwnFolders]);
+        var paths = ChangedBetween("HEAD").Union(untracked).Order(StringComparer.Ordinal).ToList();
+        var present = paths.Where(path => File.Exists(Path.Combine(root, path)));
+        var blobs = present.Chunk(MostPathsInACall).SelectMany(chunk => Lines(Ask(["hash-object", "--", .. chunk])));
+        return ShortHash.Of(paths.Concat(blobs));
+    }
+
+    /// <summary>Returns the same hash for the changes between two commits.</summary>
+    public string EditsBetween(string from, string to)
+    {
+        var paths = ChangedBetween(from, to).Order(StringComparer.Ordinal).ToList();
+        var present = ChangedBetween("--diff-filter=d", from, to).Order(StringComparer.Ordinal).Select(path => $"{to}:./{path}");
+        var blobs = present.Chunk(MostPathsInACall).SelectMany(chunk => Lines(Ask(["rev-parse", .. chunk])));
+        return ShortHash.Of(paths.Concat(blobs));
+    }
+
     /// <summary>Returns a file as a commit has it, or null when that has none.</summary>
     /// <param name="path">A full path in the checkout.</param>
     public string? Show(string commit, string path) => Ask("show", $"{commit}:./{Path.GetRelativePath(root, path).Replace('\\', '/')}");
@@ -107,6 +129,11 @@ internal sealed class Checkout(string root)
 
     private static long? Number(string? text) =>
         long.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : null;
+
+    private string[] ChangedBetween(params string[] sides) =>
+        Paths(["--no-optional-locks", "diff", "-z", "--name-only", "--no-renames", "--relative", .. sides, "--", .. OwnFolders]);
+
+    private string[] Paths(string[] arguments) => Ask(arguments)?.Split('\0', StringSplitOptions.RemoveEmptyEntries) ?? [];
 
     private bool IsAncestor(string earlier, string later) =>
         Ask("merge-base", "--is-ancestor", earlier, later) is not null;

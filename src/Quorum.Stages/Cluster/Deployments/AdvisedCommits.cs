@@ -58,9 +58,14 @@ internal sealed class AdvisedCommits(Deployed deployed, string root, MainBranch 
         return _checkout.Changes(_checkout.ForkWith(source.Base)).FirstOrDefault(commit => _checkout.FilesOf(commit) == source.Files);
     }
 
-    /// <summary>Nothing records which commit has the deployed edits later. Only the checkout that still has them will do.</summary>
-    private string? WithItsEdits(DeployedCommit source) =>
-        source.EditedIn is null || (IsFromHere(source) && _checkout.IsDirty()) ? Available(source) : null;
+    /// <summary>Deployed edits are in the checkout that still has them, or in a later commit with exactly these edits.</summary>
+    private string? WithItsEdits(DeployedCommit source)
+    {
+        if (source.EditedIn is null || (IsFromHere(source) && _checkout.IsDirty())) return Available(source);
+        if (source.Edits is null) return null;
+
+        return _checkout.Changes(after: source.Id).FirstOrDefault(commit => _checkout.EditsBetween(source.Id, commit) == source.Edits);
+    }
 
     private bool IsFromHere(DeployedCommit source) => source.Id == Here && source.HasItsEditsIn(root);
 
@@ -77,7 +82,7 @@ internal sealed class AdvisedCommits(Deployed deployed, string root, MainBranch 
         deployed.Nodes is { } nodes && AreOfOneSource(whole, nodes) ? nodes.OnStack : null;
 
     private static bool AreOfOneSource(DeployedPart one, DeployedPart other) =>
-        one.Commit?.Id == other.Commit?.Id && one.Commit?.EditedIn == other.Commit?.EditedIn;
+        (one.Commit?.Id, one.Commit?.EditedIn, one.Commit?.Edits) == (other.Commit?.Id, other.Commit?.EditedIn, other.Commit?.Edits);
 
     /// <summary>A release before 1.3.0 records no content, and leaves the number of another release in the record.</summary>
     private static string? ReleaseOf(DeployedPart part) => part.Content is null ? null : part.Release;

@@ -14,6 +14,9 @@ internal sealed record DeployedPart(string? Content = null, string? From = null,
     [JsonIgnore]
     public DeployedCommit? Commit => DeployedCommit.Parse(From);
 
+    /// <summary>The id of its manifest in the history. It is null when a release before 1.4.0 has deployed it.</summary>
+    public string? Manifest { get; init; }
+
     /// <summary>Of the nodes: the id of the roll that has brought this content.</summary>
     public string? Roll { get; init; }
 
@@ -33,6 +36,9 @@ internal sealed record Deployed
     /// <summary>What <c>cluster/</c> declares.</summary>
     public DeployedPart? Definitions { get; init; }
 
+    /// <summary>The files of Kibana's image.</summary>
+    public DeployedPart? Kibana { get; init; }
+
     /// <summary>The deployment that has applied its removed and new logins, but not yet the rest of <c>cluster/</c>.</summary>
     public DeployedPart? Logins { get; init; }
 
@@ -44,6 +50,9 @@ internal sealed record Deployed
 
     /// <summary>What a person has taken back with <c>Rollback</c>. No deployment brings it again unasked.</summary>
     public DeployedPart? Rejected { get; init; }
+
+    /// <summary>What that rollback went back to. The rejected changes are the difference between the two.</summary>
+    public DeployedPart? BeforeRejected { get; init; }
 
     /// <summary>That rollback has not ended.</summary>
     public bool IsRollingBack { get; init; }
@@ -57,15 +66,27 @@ internal sealed record Deployed
     /// </summary>
     public string[]? Mirrored { get; init; }
 
+    public HistoryPointer? History { get; init; }
+
+    [JsonIgnore]
+    public bool IsDamaged { get; init; }
+
+    /// <summary>The ids of the manifests that the parts refer to.</summary>
+    [JsonIgnore]
+    public IEnumerable<string> Manifests => ManifestsOf(Stack, Nodes, Definitions, Kibana, FormerNodes, Tried, Rejected, BeforeRejected);
+
     /// <summary>Says for people that a rollback stands. It is null when none does.</summary>
     [JsonIgnore]
     public string? StandingRollback => Rejected switch
     {
         null => null,
         _ when IsRollingBack => "a rollback of the nodes has begun, and is not finished",
-        { Commit: { } from } => $"the nodes were rolled back from {from.Commit}, and stay so until their configuration changes",
-        _ => "the nodes were rolled back, and stay so until their configuration changes",
+        { Commit: { } from } =>
+            $"the nodes were rolled back from {from.Commit}, and stay so until a rejected change is reverted or corrected",
+        _ => "the nodes were rolled back, and stay so until a rejected change is reverted or corrected",
     };
+
+    public static IEnumerable<string> ManifestsOf(params DeployedPart?[] parts) => parts.Select(part => part?.Manifest).OfType<string>();
 
     /// <exception cref="StageException">A newer release has deployed a part, and nobody has allowed this one to change it.</exception>
     public void RequireNoNewerRelease(QuorumSettings settings)

@@ -6,12 +6,12 @@ namespace Quorum.Cluster.Deployments;
 
 /// <summary>
 /// The commit that something was deployed from, as the records keep it:
-/// <c>ID [edited-in PLACE] [made TIME] [after ID TIME] [base ID] [files HASH]</c>.
+/// <c>ID [edited-in PLACE] [made TIME] [after ID TIME] [base ID] [files HASH] [edits HASH]</c>.
 /// </summary>
 /// <param name="EditedIn">Names the checkout whose uncommitted edits or typed options went with it. It is null without any.</param>
 internal sealed record DeployedCommit(DatedCommit Commit, string? EditedIn = null)
 {
-    private const string Edited = "edited-in", Made = "made", After = "after", OfMain = "base", OfFiles = "files";
+    private const string Edited = "edited-in", Made = "made", After = "after", OfMain = "base", OfFiles = "files", OfEdits = "edits";
     private const int ShortestId = 40;
 
     /// <summary>These only say how a run checks the cluster, so the commit still has all that was deployed.</summary>
@@ -33,6 +33,9 @@ internal sealed record DeployedCommit(DatedCommit Commit, string? EditedIn = nul
     /// <summary>As <see cref="Checkout.FilesOf"/>. Earlier releases did not note it.</summary>
     public string? Files { get; init; }
 
+    /// <summary>As <see cref="Checkout.Edits"/>. It is null without edits, and with typed options, which no commit can match.</summary>
+    public string? Edits { get; init; }
+
     /// <summary>Returns the record for a deployment from this checkout.</summary>
     /// <param name="before">The record that it replaces.</param>
     /// <returns>Null for a checkout without git, and for one without a commit.</returns>
@@ -51,6 +54,7 @@ internal sealed record DeployedCommit(DatedCommit Commit, string? EditedIn = nul
             WentBackFrom = before is not null && before.Newest.IsNewerThan(checkout) ? before.Newest : null,
             Base = fork == head ? null : fork,
             Files = checkout.FilesOf(head),
+            Edits = isEdited && !isTyped ? checkout.Edits() : null,
         };
     }
 
@@ -66,8 +70,11 @@ internal sealed record DeployedCommit(DatedCommit Commit, string? EditedIn = nul
         {
             WentBackFrom = Behind(After) is { } id && IsId(id) ? new(id, Seconds(Behind(After, 2))) : null,
             Base = Behind(OfMain) is { } fork && IsId(fork) ? fork : null,
-            Files = Behind(OfFiles) is [_, ..] hash && hash.All(char.IsAsciiHexDigit) ? hash : null,
+            Files = HashBehind(OfFiles),
+            Edits = HashBehind(OfEdits),
         };
+
+        string? HashBehind(string word) => Behind(word) is [_, ..] hash && hash.All(char.IsAsciiHexDigit) ? hash : null;
 
         string? Behind(string word, int distance = 1) => rest.SkipWhile(each => each != word).ElementAtOrDefault(distance);
     }
@@ -82,7 +89,8 @@ internal sealed record DeployedCommit(DatedCommit Commit, string? EditedIn = nul
         var after = WentBackFrom is null ? "" : $" {After} {WentBackFrom.Id} {WentBackFrom.Time}".TrimEnd();
         var fork = Base is null ? "" : $" {OfMain} {Base}";
         var files = Files is null ? "" : $" {OfFiles} {Files}";
-        return Id + edited + made + after + fork + files;
+        var edits = Edits is null ? "" : $" {OfEdits} {Edits}";
+        return Id + edited + made + after + fork + files + edits;
     }
 
     private static bool IsId(string word) => word.Length >= ShortestId && word.All(char.IsAsciiHexDigit);

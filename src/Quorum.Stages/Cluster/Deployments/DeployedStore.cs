@@ -1,8 +1,6 @@
 using System.Text.Json;
-using System.Text.Json.Serialization;
 using Quorum.Clients.Aws;
 using Quorum.Clients.Changes;
-using Quorum.Clients.Git;
 using Quorum.Foundation;
 using Quorum.Infra;
 using Quorum.Running;
@@ -11,116 +9,158 @@ using Quorum.Settings;
 namespace Quorum.Cluster.Deployments;
 
 /// <summary>
-/// Keeps <see cref="Deployed"/>. It also keeps the one commit that former releases read and write, so that their guard still works.
-/// Only the holder of the lock writes.
+/// Keeps <see cref="Deployed"/> and the history for one run. It also keeps the one commit that former releases read and write, so that
+/// their guard still works. Only the holder of the lock writes.
 /// </summary>
-internal sealed class DeployedStore(RecordStore records, QuorumSettings settings)
+internal sealed class DeployedStore(RecordStore records, QuorumSettings settings, IClock clock)
 {
-    private static readonly JsonSerializerOptions Format =
-        new(JsonFormats.Strict) { DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingDefault };
+    private const string Unread = "The record of what is deployed could not be read";
+
+    private readonly HistoryStore _history = new(records);
+
+    /// <summary>This run's entry in the history. It is null until the run has changed what is deployed.</summary>
+    public HistoryEntry? Entry { get; private set; }
+
+    private static string Who
+    {
+        get
+        {
+            var variable = Invocation.Current?.Variable ?? Environment.GetEnvironmentVariable;
+            return variable("GITHUB_RUN_ID") is [_, ..] run ? $"{variable("GITHUB_ACTOR")} in GitHub run {run}" : Environment.UserName;
+        }
+    }
 
     /// <exception cref="StageException">SSM cannot be read.</exception>
     public async Task<Deployed> ReadAsync(CancellationToken cancellation) => (await ReadBothAsync(cancellation)).Deployed;
 
-    /// <param name="isDone">False before the update, which may raise a retention and then fail.</param>
-    public Task NoteStackAsync(bool isDone, CancellationToken cancellation) => ChangeAsync(
-        now =>
-        {
-            var stack = Own(PartContent.OfStack(settings), now.Stack);
-            return now with { Stack = isDone ? stack : stack with { Release = now.Stack?.Release } };
-        },
-        next => next.Stack,
-        cancellation);
-
-    /// <summary>Call this before anything is applied, so that an interrupted run leaves what it has ended protected.</summary>
-    public Task NoteDefinitionsAsync(string content, CancellationToken cancellation) => ChangeAsync(
-        now => now with { Definitions = Own(content, now.Logins ?? now.Definitions), Logins = null },
-        next => next.Definitions,
-        cancellation);
-
-    /// <inheritdoc cref="NoteDefinitionsAsync"/>
-    public Task NoteLoginsAsync(string content, CancellationToken cancellation) =>
-        ChangeAsync(now => now with { Logins = Own(content, now.Logins ?? now.Definitions) }, next => next.Logins, cancellation);
-
-    public Task NoteTriedAsync(string content, CancellationToken cancellation) => ChangeAsync(
-        now => now with { Tried = content == now.Nodes?.Content ? null : Own(content, now.Nodes), IsRollingBack = false },
-        mirrored: _ => null,
-        cancellation);
-
-    /// <param name="roll">The id of the last roll.</param>
-    public Task NoteNodesAsync(string content, string? roll, CancellationToken cancellation) => ChangeAsync(
-        now =>
-        {
-            var isNew = content != now.Nodes?.Content;
-            var nodes = Own(content, now.Nodes) with { Roll = isNew ? roll : now.Nodes!.Roll, OnStack = PartContent.OfStack(settings) };
-
-            // A deployment of a commit before the rejected one leaves the rollback standing, because main still has that one.
-            var isBefore = now.Rejected?.Commit?.Commit.IsNewerThan(new Checkout(settings.Root)) == true;
-            return now with
-            {
-                Nodes = nodes,
-                FormerNodes = isNew ? now.Nodes : now.FormerNodes,
-                Tried = null,
-                Rejected = isBefore && content != now.Rejected!.Content ? now.Rejected : null,
-                KeptVersions = null,
-            };
-        },
-        next => next.Nodes,
-        cancellation);
-
-    /// <summary>Call this before the rollback begins. A rollback of anything but a deployment rejects nothing.</summary>
-    /// <param name="roll">The id of the roll that is taken back.</param>
-    public Task NoteRollbackAsync(string? roll, CancellationToken cancellation) => ChangeAsync(
-        now => now switch
-        {
-            { Tried: not null } => now with { Rejected = now.Tried, Tried = null, IsRollingBack = true },
-            { Nodes: { Content: not null, Roll: { } brought }, FormerNodes: var former } when brought == roll =>
-                now with { Rejected = now.Nodes, Nodes = former, FormerNodes = null, IsRollingBack = true },
-            _ => now,
-        },
-        mirrored: _ => null,
-        cancellation);
-
-    public Task NoteRolledBackAsync(CancellationToken cancellation) =>
-        ChangeAsync(now => now with { IsRollingBack = false }, mirrored: _ => null, cancellation);
-
-    /// <param name="running">Is empty when an earlier run has stopped the nodes, and has noted their versions then.</param>
-    public Task NoteVolumesAsync(IReadOnlyList<string> running, CancellationToken cancellation) =>
-        ChangeAsync(now => running.Count == 0 ? now : now with { KeptVersions = [.. running] }, mirrored: _ => null, cancellation);
-
-    /// <summary>A folder without git leaves the last known commit as it is.</summary>
-    private DeployedPart Own(string content, DeployedPart? before)
+    /// <inheritdoc cref="ReadAsync"/>
+    public async Task<DeploymentRecord> ReadRecordAsync(CancellationToken cancellation)
     {
-        var commit = DeployedCommit.Of(settings.Root, MainBranch.Of(settings), before?.Commit);
-        return new(content, commit?.ToString() ?? before?.From, QuorumRelease.Own);
+        var record = await WithHistoryAsync(await ReadAsync(cancellation), cancellation);
+
+        // Without the lock, another run may have overwritten the chunks since the pointer was read.
+        return record.History.Damage is null ? record : await WithHistoryAsync(await ReadAsync(cancellation), cancellation);
     }
 
-    private Task<(Deployed Deployed, string? Commit)> ReadBothAsync(CancellationToken cancellation) => AwsFailures.Explain(
-        "The record of what is deployed could not be read", "ssm:GetParameter", async () =>
+    /// <param name="isDone">False before the update, which may raise a retention and then fail.</param>
+    public Task NoteStackAsync(Manifest manifest, bool isDone, CancellationToken cancellation) => ChangeAsync(
+        now =>
+        {
+            var before = now.Deployed.Stack;
+            var stack = Own(PartContent.OfStack(settings), manifest, before);
+            if (!isDone) stack = stack with { Release = before?.Release };
+            return now.Replacing(before, manifest) with { Deployed = now.Deployed with { Stack = stack } };
+        },
+        cancellation,
+        next => next.Stack);
+
+    /// <summary>Call this before anything is applied, so that an interrupted run leaves what it has ended protected.</summary>
+    public Task NoteDefinitionsAsync(string content, Manifest manifest, CancellationToken cancellation) => ChangeAsync(
+        now =>
+        {
+            var before = now.Deployed.Definitions;
+            var definitions = Own(content, manifest, now.Deployed.Logins ?? before);
+            return now.Replacing(before, manifest) with { Deployed = now.Deployed with { Definitions = definitions, Logins = null } };
+        },
+        cancellation,
+        next => next.Definitions);
+
+    /// <inheritdoc cref="NoteDefinitionsAsync"/>
+    /// <param name="keepsEarlier">The checkout lacks the logins of an interrupted deployment, whose commit must stay on record.</param>
+    public Task NoteLoginsAsync(string content, bool keepsEarlier, CancellationToken cancellation) => ChangeAsync(
+        now =>
+        {
+            var (definitions, earlier) = (now.Deployed.Definitions, now.Deployed.Logins);
+            var logins = Own(content, manifest: null, earlier ?? definitions);
+            if (keepsEarlier) definitions = (definitions ?? new()) with { From = earlier?.From };
+            return now with { Deployed = now.Deployed with { Logins = logins, Definitions = definitions } };
+        },
+        cancellation,
+        next => next.Logins);
+
+    /// <param name="running">Is empty when an earlier run has stopped the nodes, and has noted their versions then.</param>
+    public Task NoteVolumesAsync(IReadOnlyList<string> running, CancellationToken cancellation) => ChangeAsync(
+        now => running.Count == 0 ? now : new(now.Deployed with { KeptVersions = [.. running] }, now.History with { RollbackPoint = null }),
+        cancellation);
+
+    /// <summary>Changes this run's entry, if it has one.</summary>
+    public Task AmendAsync(Func<HistoryEntry, HistoryEntry> amend, CancellationToken cancellation) => Entry is { } entry
+        ? ChangeAsync(now => now with { History = now.History.With(amend(entry)) }, cancellation)
+        : Task.CompletedTask;
+
+    /// <summary>Returns a part as this checkout deploys it. A folder without git leaves the last known commit as it is.</summary>
+    public DeployedPart Own(string content, Manifest? manifest, DeployedPart? before)
     {
-        var own = RecordStore.Parse<Deployed>(await records.ReadAsync(RecordName.Deployed, cancellation), Format) ?? new();
-        var commit = await records.ReadAsync(RecordName.DeployedCommit, cancellation);
+        var commit = DeployedCommit.Of(settings.Root, MainBranch.Of(settings), before?.Commit);
+        return new(content, commit?.ToString() ?? before?.From, QuorumRelease.Own) { Manifest = manifest?.Id };
+    }
+
+    /// <summary>Returns the number that this run's entry has, or would get.</summary>
+    public int NumberIn(Deployed deployed) => Entry is { Result: null } open ? open.Number : (deployed.History?.Last ?? 0) + 1;
+
+    /// <summary>Applies one step to the record, and writes only what has changed.</summary>
+    /// <param name="mirrored">Chooses the part whose commit former releases are to see.</param>
+    public async Task ChangeAsync(
+        Func<DeploymentRecord, DeploymentRecord> step, CancellationToken cancellation, Func<Deployed, DeployedPart?>? mirrored = null)
+    {
+        var (stored, commit) = await ReadBothAsync(cancellation);
+        var now = await WithHistoryAsync(stored, cancellation);
+        var next = step(now);
+        var entry = EntryIn(next);
+        var history = (entry is null ? next.History : next.History.With(entry)).Pruned(next.Deployed);
+
+        var deployed = next.Deployed;
+        var nextCommit = mirrored?.Invoke(deployed)?.From ?? commit;
+        if (nextCommit != commit) deployed = deployed with { Mirrored = [ShortHash.Of(commit ?? ""), ShortHash.Of(nextCommit!)] };
+
+        await AwsFailures.Explain("The record of what is deployed could not be written", "ssm:PutParameter", async () =>
+        {
+            if (TextOf(history) != TextOf(now.History))
+                deployed = deployed with { History = await _history.WriteAsync(history, stored.History, cancellation) };
+
+            if (TextOf(deployed) != TextOf(stored)) await records.WriteAsync(RecordName.Deployed, TextOf(deployed), cancellation);
+            Entry = entry;
+            return nextCommit == commit ? null : await records.WriteAsync(RecordName.DeployedCommit, nextCommit!, cancellation);
+        });
+    }
+
+    private static string TextOf<T>(T record) => JsonSerializer.Serialize(record, HistoryStore.Format);
+
+    private HistoryEntry? EntryIn(DeploymentRecord next)
+    {
+        var (deployed, history) = next;
+        var entry = history.Deployments.FirstOrDefault(each => each.Number == Entry?.Number);
+        if (next.Changes is null) return entry;
+
+        if (entry is not { Result: null })
+        {
+            var commit = DeployedCommit.Of(settings.Root, MainBranch.Of(settings));
+            var first = history.Deployments is [] ? ["the first deployment on record"] : Array.Empty<string>();
+            entry = new(NumberIn(deployed), clock.Now, Who, commit?.ToString()) { Changes = first };
+        }
+
+        return entry with
+        {
+            Changes = [.. entry.Changes.Union(next.Changes)],
+            Parts = [.. Deployed.ManifestsOf(deployed.Stack, deployed.Tried ?? deployed.Nodes, deployed.Definitions, deployed.Kibana)],
+        };
+    }
+
+    private async Task<DeploymentRecord> WithHistoryAsync(Deployed deployed, CancellationToken cancellation) => deployed.IsDamaged
+        ? new(deployed, new() { Damage = _history.DamageOf(RecordName.Deployed) })
+        : new(deployed, await AwsFailures.Explain(Unread, "ssm:GetParameters", () => _history.ReadAsync(deployed.History, cancellation)));
+
+    private Task<(Deployed Deployed, string? Commit)> ReadBothAsync(CancellationToken cancellation) => AwsFailures.Explain(
+        Unread, "ssm:GetParameters", async () =>
+    {
+        var both = await records.ReadAllAsync([RecordName.Deployed, RecordName.DeployedCommit], cancellation);
+        var (text, commit) = (both[0], both[1]);
+        var own = RecordStore.Parse<Deployed>(text, HistoryStore.Format) ?? new() { IsDamaged = text is not null };
         if (DeployedCommit.Parse(commit) is null || own.Mirrored?.Contains(ShortHash.Of(commit!)) == true) return (own, commit);
 
         // A former release deploys all parts at once. The releases stay, so that the next update can tell what it took back.
         DeployedPart? Former(DeployedPart? part) => new(From: commit, Release: part?.Release);
         var parts = new Deployed { Stack = Former(own.Stack), Nodes = Former(own.Nodes), Definitions = Former(own.Definitions) };
-        return (parts with { KeptVersions = own.KeptVersions, Mirrored = [ShortHash.Of(commit!)] }, commit);
+        return (parts with { KeptVersions = own.KeptVersions, Mirrored = [ShortHash.Of(commit!)], IsDamaged = own.IsDamaged }, commit);
     });
-
-    /// <param name="mirrored">Chooses the part whose commit former releases are to see.</param>
-    private async Task ChangeAsync(Func<Deployed, Deployed> change, Func<Deployed, DeployedPart?> mirrored, CancellationToken cancellation)
-    {
-        var (now, commit) = await ReadBothAsync(cancellation);
-        var next = change(now);
-        var nextCommit = mirrored(next)?.From ?? commit;
-        if (nextCommit != commit) next = next with { Mirrored = [ShortHash.Of(commit ?? ""), ShortHash.Of(nextCommit!)] };
-
-        await AwsFailures.Explain("The record of what is deployed could not be written", "ssm:PutParameter", async () =>
-        {
-            var text = JsonSerializer.Serialize(next, Format);
-            if (text != JsonSerializer.Serialize(now, Format)) await records.WriteAsync(RecordName.Deployed, text, cancellation);
-            return nextCommit == commit ? null : await records.WriteAsync(RecordName.DeployedCommit, nextCommit!, cancellation);
-        });
-    }
 }

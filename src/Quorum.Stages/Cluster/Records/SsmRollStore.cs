@@ -2,6 +2,7 @@ using Amazon.SimpleSystemsManagement;
 using Quorum.Clients.Aws;
 using Quorum.Clients.Changes;
 using Quorum.Cluster.Records;
+using Quorum.Foundation;
 using Quorum.Rollout;
 using Quorum.Rollout.Reshaping;
 using Quorum.Running;
@@ -85,6 +86,10 @@ public sealed class SsmRollStore(IAmazonSimpleSystemsManagement ssm, string path
     {
         string[] records = [RecordName.Bootstrapped, RecordName.Roll, RecordName.LastDrain, RecordName.DeployedCommit, RecordName.Deployed];
         foreach (var record in records) await _records.DeleteAsync(record, cancellation);
+
+        var parameters = new SecretStore(ssm, Redaction.Shared);
+        foreach (var chunk in await parameters.NamesAsync(_records.ParameterOf(RecordName.History), cancellation))
+            await parameters.DeleteAsync(chunk, cancellation);
     }
 
     /// <summary>The generation of certificates that the slots should have; null when the cluster has no security.</summary>

@@ -40,9 +40,10 @@ public sealed record SecureSettings(IReadOnlyDictionary<string, long> Versions)
         return differing.Select(entry => entry.Split('=')[0]).Where(setting => !IsQuorums(setting));
     }
 
-    /// <summary>Returns a fingerprint without these settings.</summary>
-    internal static string Without(string fingerprint, IReadOnlyList<string> settings) =>
-        string.Join(',', Entries(fingerprint).Where(entry => !settings.Contains(entry.Split('=')[0])));
+    /// <summary>Reads a <see cref="Fingerprint"/>.</summary>
+    internal static SecureSettings Parse(string? fingerprint) => new(Entries(fingerprint ?? "")
+        .Select(entry => entry.Split('='))
+        .ToDictionary(entry => entry[0], entry => long.TryParse(entry[^1], out var version) ? version : 0));
 
     private static string[] Entries(string fingerprint) => fingerprint.Split(',', StringSplitOptions.RemoveEmptyEntries);
 

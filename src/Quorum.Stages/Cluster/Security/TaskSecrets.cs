@@ -56,6 +56,9 @@ public sealed record TaskSecrets(InfraOutputs Infra, TlsState? Tls)
         variable.StartsWith("QUORUM_TLS_", StringComparison.Ordinal)
         || variable.StartsWith("QUORUM_HTTPS_", StringComparison.Ordinal);
 
+    /// <summary>Says whether a rotation gives a variable another parameter.</summary>
+    internal static bool IsRotated(string variable) => IsOfACertificate(variable) || RescueVariables.Contains(variable);
+
     /// <summary>Returns the team's secure setting that a variable holds, or null for any other variable.</summary>
     internal static string? SettingIn(string variable)
     {

@@ -88,56 +88,6 @@ internal sealed class RollSite(
         return changed;
     }
 
-    /// <summary>Returns the removed secure settings that each slot's revision still has. Slots without any are left out.</summary>
-    public Task<Dictionary<string, List<string>>> RemovedSecureSettingsAsync(CancellationToken cancellation) => AwsFailures.Explain(
-        "The services' revisions could not be read", "ecs:Describe*", async () =>
-    {
-        var keystore = await KeystoreAsync(ElasticsearchVersion.Parse(settings.ElasticsearchVersion), cancellation);
-        var slots = new Dictionary<string, List<string>>();
-        foreach (var (slot, revision) in await CurrentAsync(cancellation))
-        {
-            var needed = await SecureSettingsOfAsync(revision, cancellation);
-            var removed = needed.Except(keystore.Versions.Keys).ToList();
-            if (removed.Count > 0) slots[slot] = removed;
-        }
-
-        return slots;
-    });
-
-    /// <summary>Takes the removed secure settings out of a goal that is made of the slots' present revisions.</summary>
-    public Task<Goal> WithoutRemovedSecureSettingsAsync(Goal goal, CancellationToken cancellation) => AwsFailures.Explain(
-        "The task definitions could not be registered", "ecs:*TaskDefinition, iam:PassRole", async () =>
-    {
-        var removed = await RemovedSecureSettingsAsync(cancellation);
-        var slots = new List<RollSlot>();
-        foreach (var slot in goal.Slots)
-        {
-            var target = removed.TryGetValue(slot.Name, out var names)
-                ? await _definitions.WithoutSecureSettingsAsync(slot.Target!, names, goal.ClusterName, slot.Name, cancellation)
-                : slot.Target;
-            slots.Add(slot with { Target = target });
-        }
-
-        return new Goal(goal.ClusterName, slots);
-    });
-
-    /// <summary>Names the team's secure settings that the goal's revisions need to start.</summary>
-    public Task<SortedSet<string>> SecureSettingsOfAsync(Goal goal, CancellationToken cancellation) => AwsFailures.Explain(
-        "The task definitions could not be read", "ecs:DescribeTaskDefinition", async () =>
-    {
-        var needed = new SortedSet<string>(StringComparer.Ordinal);
-        foreach (var revision in goal.Slots.Select(slot => slot.Target).OfType<string>())
-            needed.UnionWith(await SecureSettingsOfAsync(revision, cancellation));
-
-        return needed;
-    });
-
-    private async Task<List<string>> SecureSettingsOfAsync(string revision, CancellationToken cancellation)
-    {
-        var secrets = TaskDefinitionSpec.ContainerOf(await _cluster.DefinitionAsync(revision, cancellation))?.Secrets ?? [];
-        return [.. secrets.Select(secret => TaskSecrets.SettingIn(secret.Name)).OfType<string>()];
-    }
-
     private Task<SecureSettings> KeystoreAsync(ElasticsearchVersion version, CancellationToken cancellation) =>
         SecureSettings.ReadAsync(new(aws.Ssm, Redaction.Shared), new(infra.ParameterPath, infra.ClusterName), version, cancellation);
 
@@ -148,11 +98,6 @@ internal sealed class RollSite(
         {
             IsBalanced = slot.Balanced,
         }));
-
-    /// <inheritdoc cref="TaskDefinitions.WithActiveRevisionsAsync"/>
-    public Task<Goal> WithActiveRevisionsAsync(Goal goal, bool register, CancellationToken cancellation) => AwsFailures.Explain(
-        "The earlier task definitions could not be registered again", "ecs:*TaskDefinition, iam:PassRole",
-        () => _definitions.WithActiveRevisionsAsync(goal, register, cancellation));
 
     /// <summary>Slot → a revision that names the present certificates, and is like that of its service in all else.</summary>
     /// <param name="renewal">Labels the revisions. Renewed certificates keep their names, so only a new label restarts a slot.</param>

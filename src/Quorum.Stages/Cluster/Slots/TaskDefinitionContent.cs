@@ -2,7 +2,6 @@ using System.Collections;
 using System.Globalization;
 using Amazon.ECS.Model;
 using Amazon.Runtime;
-using Quorum.Secrets;
 
 namespace Quorum.Roll;
 
@@ -30,27 +29,12 @@ public static class TaskDefinitionContent
 
     public static string Of(TaskDefinition definition) => Text(definition);
 
-    /// <summary>Whether the two differ as those before and after a rotation's last roll do, and in nothing else.</summary>
-    internal static bool OnlyDropsACa(TaskDefinition before, TaskDefinition after) =>
-        Of(before) != Of(after) && Of(before) == Of(after).Replace(TlsState.WithoutFormerCa, "", StringComparison.Ordinal);
-
-    /// <summary>Whether the two differ in the renewal of the certificates, and in nothing else.</summary>
-    internal static bool OnlyRenews(TaskDefinition before, TaskDefinition after) =>
-        Of(before) != Of(after) && WithoutRenewal(before) == WithoutRenewal(after);
-
     /// <summary>Whether the second is a copy of the first that <c>Restart</c> has made.</summary>
     internal static bool OnlyRestarts(TaskDefinition before, TaskDefinition after) =>
         Of(before) == Of(after) && RestartOf(after) is { } restart && restart != RestartOf(before);
 
     internal static string? RestartOf(TaskDefinition definition) =>
         TaskDefinitionSpec.ContainerOf(definition)?.DockerLabels?.GetValueOrDefault(TaskDefinitionSpec.RestartLabel);
-
-    private static string WithoutRenewal(TaskDefinition definition)
-    {
-        const string label = TaskDefinitionSpec.RenewalLabel;
-        var renewal = TaskDefinitionSpec.ContainerOf(definition)?.DockerLabels?.GetValueOrDefault(label);
-        return Of(definition).Replace($"{label}={renewal}; ", "", StringComparison.Ordinal);
-    }
 
     private static string Text(object definition) =>
         string.Concat(Compared.Select(name => $"{Of(definition.GetType().GetProperty(name)!.GetValue(definition))}\n"));

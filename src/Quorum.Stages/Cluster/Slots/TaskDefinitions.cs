@@ -39,26 +39,14 @@ public sealed class TaskDefinitions(IAmazonECS ecs, EcsClusterReader cluster)
         }
     }
 
-    /// <summary>ECS gives no service a revision that somebody has deregistered, so the goal gets a copy in its place.</summary>
-    /// <param name="register">False: writes nothing, and leaves such a revision in the goal.</param>
-    internal async Task<Goal> WithActiveRevisionsAsync(Goal goal, bool register, CancellationToken cancellation)
+    /// <summary>Returns the ARN of an active revision with this content. ECS gives no service one that was deregistered.</summary>
+    /// <param name="register">False writes nothing, and returns a placeholder for a revision that is still to be made.</param>
+    internal async Task<string> EnsureAsync(
+        TaskDefinition wanted, string clusterName, string slot, bool register, CancellationToken cancellation)
     {
-        var slots = new List<RollSlot>();
-        foreach (var slot in goal.Slots)
-        {
-            var revision = slot.Target is null ? null : await cluster.FreshDefinitionAsync(slot.Target, cancellation);
-            if (slot.Target is not null && revision is null)
-                throw new StageException($"{slot.Target} does not exist any more", "deploy the version or configuration you want back");
-            if (revision is null || revision.Status?.Value == TaskDefinitionStatus.ACTIVE.Value)
-            {
-                slots.Add(slot);
-                continue;
-            }
-            var copy = CopyOf(revision, goal.ClusterName, slot.Name);
-            var found = await FindAsync(copy, null, cancellation);
-            slots.Add(slot with { Target = found ?? (register ? await RegisterAsync(copy, cancellation) : slot.Target) });
-        }
-        return new(goal.ClusterName, slots);
+        var copy = CopyOf(wanted, clusterName, slot);
+        var found = await FindAsync(copy, wanted.TaskDefinitionArn, cancellation);
+        return found ?? (register ? await RegisterAsync(copy, cancellation) : $"{wanted.Family}:(new revision)");
     }
 
     /// <summary>Returns a revision that names these certificates, and is like the given one in all else.</summary>
@@ -77,25 +65,6 @@ public sealed class TaskDefinitions(IAmazonECS ecs, EcsClusterReader cluster)
         if (renewal is not null) (container.DockerLabels ??= [])[TaskDefinitionSpec.RenewalLabel] = renewal;
 
         return await FindAsync(copy, revision, cancellation) ?? await RegisterAsync(copy, cancellation);
-    }
-
-    /// <summary>Returns a revision that lacks these secure settings, and is like the given one in all else.</summary>
-    internal async Task<string> WithoutSecureSettingsAsync(
-        string revision, IReadOnlyList<string> settings, string clusterName, string slot, CancellationToken cancellation)
-    {
-        var present = await cluster.FreshDefinitionAsync(revision, cancellation)
-            ?? throw new StageException($"{revision} does not exist any more", Advice.Status);
-
-        var container = TaskDefinitionSpec.ContainerOf(present)!;
-        container.Secrets.RemoveAll(secret => settings.Contains(TaskSecrets.SettingIn(secret.Name)));
-        if (container.Environment.Find(variable => variable.Name == SecureSettings.Variable) is { } fingerprint)
-        {
-            fingerprint.Value = SecureSettings.Without(fingerprint.Value, settings);
-            if (fingerprint.Value.Length == 0) container.Environment.Remove(fingerprint);
-        }
-
-        var copy = CopyOf(present, clusterName, slot);
-        return await FindAsync(copy, null, cancellation) ?? await RegisterAsync(copy, cancellation);
     }
 
     /// <summary>Returns a copy of the revision that has the label of this restart.</summary>

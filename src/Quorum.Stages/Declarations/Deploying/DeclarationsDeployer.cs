@@ -55,14 +55,17 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
 
     /// <summary>Applies the removed and the new logins, with their roles and API keys.</summary>
     /// <param name="guard">Runs before the first change, and not at all if there is none.</param>
-    public async Task ApplyLoginsAsync(
-        ProvisionedCluster cluster, Func<Task> guard, IProgress<StageProgress> progress, CancellationToken cancellation)
+    /// <param name="isChosen">Null chooses all changes.</param>
+    public async Task<IReadOnlyList<Change>> ApplyLoginsAsync(
+        ProvisionedCluster cluster, Func<Task> guard, IProgress<StageProgress> progress, CancellationToken cancellation,
+        Func<Change, bool>? isChosen = null)
     {
         var content = await DeclarationsReader.ReadAsync(cluster, ClusterUse.Deploy, declared, cancellation);
-        if (content is null) return;
+        if (content is null) return [];
 
-        var logins = (await CheckedChangesAsync(cluster, content, cancellation)).OfLogins();
-        if (!logins.Acts) return;
+        var all = await CheckedChangesAsync(cluster, content, cancellation);
+        var logins = (isChosen is null ? all : all with { Changes = [.. all.Changes.Where(isChosen)] }).OfLogins();
+        if (!logins.Acts) return [];
 
         await guard();
         var applier = await ApplierAsync(cluster, cancellation);
@@ -71,6 +74,7 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
 
         await AlignKeysAsync(cluster, StageOutcome.Unchanged("", ""), cancellation);
         foreach (var change in _beforeTheRoll) progress.Report(new(Title, $"{change}"));
+        return _beforeTheRoll;
     }
 
     public async Task<StageOutcome> ApplyFolderAsync(

@@ -49,6 +49,7 @@ internal sealed class ClusterComparison(StageContext context, PlannedCheckout ch
         var ofDefinitions = declared.Changes && roll.Cluster is not null
             ? await new Removals(context).OfDefinitionsAsync(roll.Cluster, cancellation)
             : null;
+        var next = await NextDeployment.ReadAsync(context, tag, cancellation);
         var endings = await PlannedEndings.ReadAsync(context, roll.Cluster, cancellation);
 
         return new(infra, image, infra.Render(DiffOf(infra, stack)), checklist + roll.Text, declared.Text)
@@ -67,7 +68,8 @@ internal sealed class ClusterComparison(StageContext context, PlannedCheckout ch
             Removals = [.. Removals.OfStack(state.Graph, context.Settings.Infra), .. ofDefinitions ?? []],
             WayBack = await guard.WayBackAsync(cancellation),
             Others = [.. endings.Effects(changesFolder: declared.Changes)],
-            Warnings = [.. new[] { roll.Held }.OfType<string>(), .. stack?.Warnings ?? [], .. endings.Warnings],
+            Warnings = [.. new[] { roll.Held }.OfType<string>(), .. next.Warnings, .. stack?.Warnings ?? [], .. endings.Warnings],
+            Differences = next.Changes(),
             Refusal = obstacles.Refusal,
         };
     }

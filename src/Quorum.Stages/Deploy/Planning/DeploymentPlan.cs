@@ -30,6 +30,9 @@ public sealed record DeploymentPlan(
 
     /// <summary>A sentence on what the checkout was compared with.</summary>
     internal string? Basis { get; init; }
+
+    /// <summary>The settings, files and definitions that change, in the words of the history.</summary>
+    internal IReadOnlyList<string> Differences { get; init; } = [];
 }
 
 /// <summary>What <c>artifacts/plan.json</c> keeps of a plan.</summary>

@@ -35,6 +35,7 @@ internal sealed class DeploymentPlanner(StageContext context)
             Administrator = _checkout.ForAnAdministrator(facts.Stack?.Steps ?? []),
             Warnings = [.. goesBack, .. facts.Warnings, .. ofTheProfile, .. unused],
             Basis = facts.Basis,
+            Differences = facts.Differences,
         };
     }
 

@@ -49,4 +49,7 @@ internal sealed record PlanFacts(InfraPlan Infra, string Image, string Resources
 
     /// <summary>A sentence on what the checkout was compared with, unless that is the cluster.</summary>
     public string? Basis { get; init; }
+
+    /// <summary>The settings, files and definitions that change, in the words of the history.</summary>
+    public IReadOnlyList<string> Differences { get; init; } = [];
 }

@@ -32,6 +32,7 @@ internal sealed class PlanText(DeploymentPlan plan, string subject)
     {
         get
         {
+            if (plan.Differences.Count > 0) yield return ("Changes", string.Join('\n', plan.Differences));
             yield return ("Image", plan.Image);
             yield return ("Infrastructure", plan.Infra);
             yield return ("Roll", plan.Roll);

@@ -3,6 +3,7 @@ using Quorum.Certificates;
 using Quorum.Clients.Aws;
 using Quorum.Cluster;
 using Quorum.Foundation;
+using Quorum.History;
 using Quorum.Images;
 using Quorum.Pipeline;
 using Quorum.Provisioning;
@@ -31,7 +32,7 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
     /// <summary>Stands for the name of a load balancer that is still to be made. A task only asks whether there is one.</summary>
     private const string UnknownBalancer = "planned.invalid";
 
-    private const string ForTheRenewal = "to renew the certificates", ForTheRemoval = "to remove secure settings";
+    private const string ForTheRenewal = "to renew the certificates";
 
     /// <summary>The running slots that get a new task.</summary>
     public IReadOnlyList<SlotNote> Restarts { get; private init; } = [];
@@ -85,20 +86,21 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
         var renews = lives is { AreNodesDue: true };
         var present = cluster.Infra.Slots.Select(slot => slot.Name).ToHashSet();
         var changesSlots = !present.SetEquals(context.Settings.Infra.Slots.Select(slot => slot.Name));
-        var goingBack = await rollback.SlotsLeftAsync(cluster, cancellation);
-        var removed = await cluster.Site.RemovedSecureSettingsAsync(cancellation);
+        var goingBack = await rollback.SlotsLeftAsync(cancellation);
+        var secrets = await new RunningRevisions(cluster).ChangedSecretsAsync(cancellation);
+        var forTheKeystore = $"for the changed keystore: {Words.List(secrets.SelectMany(names => names).Distinct())}";
 
         var lines = string.Concat((lives?.Planned(rolls: renews) ?? []).Prepend(rollback.Warning).Select(line => $"{line}\n"));
-        if (removed.Count > 0) lines += $"restart {Words.List(removed.Keys)} {ForTheRemoval}\n";
+        if (secrets.Count > 0) lines += $"restart {Words.List(secrets.Select(slot => slot.Key))} {forTheKeystore}\n";
 
-        var rolls = rollback.IsUnfinished || renews || removed.Count > 0 || lives is { IsCaDue: true };
+        var rolls = rollback.IsUnfinished || renews || secrets.Count > 0 || lives is { IsCaDue: true };
         return new(lines, rolls, cluster, lives?.Refusal() ?? rollback.Refusal(changesSlots))
         {
             Restarts =
             [
                 .. SlotNote.Each(goingBack, "to finish the rollback"),
                 .. SlotNote.Each(renews ? present : [], ForTheRenewal),
-                .. SlotNote.Each(removed.Keys, ForTheRemoval),
+                .. SlotNote.Each(secrets.Select(slot => slot.Key), forTheKeystore),
             ],
             Held = rollback.Warning,
         };
@@ -107,8 +109,8 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
     private static async Task<RollPreview> OfClusterAsync(
         StageContext context, ProvisionedCluster cluster, PushedImage image, CancellationToken cancellation)
     {
-        if (await StandingRollback.AgainstCheckoutAsync(image.Tag, context, cancellation) is { } rollback)
-            return await HeldByAsync(rollback, context, cluster, cancellation);
+        if (await NextDeployment.ReadAsync(context, image.Tag, cancellation) is { IsHeld: true } next)
+            return await HeldByAsync(new(next, cluster), context, cluster, cancellation);
 
         var lives = await cluster.Certificates.ReadAsync(cancellation);
         var (steps, refusal) = await new ShapeChange(context, cluster).PlanAsync(cancellation);

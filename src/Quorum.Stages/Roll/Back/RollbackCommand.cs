@@ -1,6 +1,8 @@
+using Quorum.Certificates;
 using Quorum.Cluster;
 using Quorum.Cluster.Deployments;
 using Quorum.Foundation;
+using Quorum.Pipeline;
 using Quorum.Rollout;
 using Quorum.Running;
 using Quorum.Secrets;
@@ -9,7 +11,7 @@ using Quorum.Status;
 namespace Quorum.Roll.Back;
 
 /// <summary>
-/// Takes every slot to its last good revision, under the same rules and write proof. A second run has the same goal,
+/// Takes back the last deployment that changed the nodes, under the same rules and write proof. A second run has the same goal,
 /// whether the first one ended or not. Only a deployment goes forward again.
 /// </summary>
 /// <param name="EcsAlone">Goes on while Elasticsearch does not answer. It is only for a cluster that is down.</param>
@@ -26,9 +28,14 @@ internal sealed record RollbackCommand(bool EcsAlone) : Command
         var isDown = EcsAlone && await cluster.WhyAwayAsync(run.Cancellation) is not null;
         if (!isDown) await new ShapeChange(run.Context, cluster).RequireFinishedAsync(run.Cancellation);
 
-        var (outcome, rolled) = await new TakingBack(run, cluster).RunAsync(Name, EcsAlone);
+        var back = await ReadAsync(run, cluster);
 
+        // A wrong value may keep a node from starting, and the roll would then halt without this advice.
+        foreach (var line in back.CopyingBack) run.Output.Say($"Secure settings keep today's values; {line}");
+
+        var (outcome, rolled) = await back.RunAsync(run, Name, EcsAlone);
         run.Results.Keep(rolled);
+        outcome = WithSecrets(outcome, back);
         if (outcome.Result == StageResult.Unchanged)
         {
             const string summary = "no slot was restarted: each runs the last good revision that Quorum knows";
@@ -36,18 +43,17 @@ internal sealed record RollbackCommand(bool EcsAlone) : Command
                 .Advising("to go further back, revert the change in the repository and deploy it");
         }
 
-        var next = (await run.Context.Deployed.ReadAsync(run.Cancellation)).Rejected is null
+        return outcome.Advising((await run.Context.Deployed.ReadAsync(run.Cancellation)).Rejected is null
             ? "the next Deploy brings the rejected change back: revert it in the repository first"
-            : "revert or correct the change in the repository: until then, a Deploy leaves the nodes as they are";
-        return outcome with { Next = [next] };
+            : "revert or correct the change in the repository: until then, a Deploy leaves the nodes as they are");
     }
 
     public override async Task<StageOutcome> PreviewAsync(CommandRun run)
     {
         var cluster = await run.ClusterAsync();
         await new ShapeChange(run.Context, cluster).RequireFinishedAsync(run.Cancellation);
-        var back = new TakingBack(run, cluster);
-        var goal = await back.GoalAsync(register: false);
+        var back = await ReadAsync(run, cluster);
+        var goal = await back.GoalAsync(register: false, run.Cancellation);
 
         // A preview looks only once, so copies that do not move now count as stuck.
         var seen = await cluster.ObserveAsync(goal, ClusterUse.Deploy, run.Cancellation);
@@ -55,6 +61,18 @@ internal sealed record RollbackCommand(bool EcsAlone) : Command
 
         var plan = Planner.PlanRoll(seen, goal, back.Policy);
         var text = $"{plan}".TrimEnd();
-        return plan.NothingToDo ? StageOutcome.Unchanged(Name, text) : StageOutcome.Planned(Name, text);
+        if (plan.NothingToDo) return WithSecrets(StageOutcome.Unchanged(Name, text), back);
+
+        return WithSecrets(StageOutcome.Planned(Name, $"would take back {back.Subject}: {text}"), back);
     }
+
+    private static async Task<TakingBack> ReadAsync(CommandRun run, ProvisionedCluster cluster)
+    {
+        if ((await cluster.Certificates.ReadAsync(run.Cancellation))?.Refusal() is { } expired) throw expired;
+
+        return await TakingBack.ReadAsync(cluster, run.Cancellation);
+    }
+
+    private static StageOutcome WithSecrets(StageOutcome outcome, TakingBack back) =>
+        back.Warnings.Aggregate(outcome, (told, warning) => told.With(StageOutcome.Warning, warning)).Advising(back.CopyingBack);
 }

@@ -1,56 +1,112 @@
-using Quorum.Certificates;
+using Quorum.Clients.Aws;
 using Quorum.Clients.Changes;
 using Quorum.Cluster.Deployments;
 using Quorum.Foundation;
+using Quorum.History;
 using Quorum.Pipeline;
+using Quorum.Roll.Points;
 using Quorum.Rollout;
+using Quorum.Rollout.Versions;
 using Quorum.Running;
 
 namespace Quorum.Roll.Back;
 
-/// <summary>Takes every slot to its last good revision, and notes what was rejected, so that no deployment brings it back.</summary>
-internal sealed class TakingBack(CommandRun run, ProvisionedCluster cluster)
+/// <summary>Takes back the last deployment that changed the nodes, and notes what was rejected, so that none brings it back.</summary>
+internal sealed class TakingBack(ProvisionedCluster cluster, RollbackPlan plan)
 {
-    public Policy Policy => RollPolicies.For(run.Settings) with { TakesBack = true };
+    public Policy Policy => RollPolicies.For(cluster.Context.Settings) with { TakesBack = true };
 
-    /// <param name="register">Registers a copy of a revision that somebody has deregistered.</param>
-    public async Task<Goal> GoalAsync(bool register)
+    /// <summary>Names the deployment that is taken back.</summary>
+    public string Subject => plan.Point.Number is { } number ? $"deployment {number}" : "the last roll";
+
+    /// <summary>Says which secure settings do not go back, and which leave the nodes.</summary>
+    public IEnumerable<string> Warnings =>
+    [
+        .. plan.ChangedSecrets.Keys.Select(name => $"the secure setting {name} keeps today's value, because a former one may have leaked"),
+        .. plan.AddedSecrets.Keys.Select(name => $"the secure setting {name} stays off the nodes until you store it again"),
+        .. plan.RemovedSecrets.Select(name => $"the secure setting {name} was removed, and does not come back"),
+    ];
+
+    /// <summary>Copies the former values back. Some settings work only in pairs, so the one deployment comes last.</summary>
+    public Remedy CopyingBack => plan.ChangedSecrets.Count == 0
+        ? Remedy.None
+        : $"to get the former values back: {plan.ChangedSecrets.Aggregate((Remedy)"", Copying)}{Advice.Deploy}";
+
+    /// <exception cref="StageException">No deployment is known to have changed the nodes.</exception>
+    public static Task<TakingBack> ReadAsync(ProvisionedCluster cluster, CancellationToken cancellation) => AwsFailures.Explain(
+        "The last roll could not be read", "ssm:GetParameter, ecs:Describe*", async () =>
     {
-        var earlier = await new EarlierGoal(cluster.Site, run.Context.EcsCluster, run.Settings).ReadAsync(run.Cancellation);
-        await cluster.Renewal(run.Progress).RequireValidAsync(earlier, run.Cancellation);
-        await RequireSecureSettingsAsync(earlier);
-        return await cluster.Site.WithActiveRevisionsAsync(earlier, register, run.Cancellation);
+        var (context, site) = (cluster.Context, cluster.Site);
+        var (deployed, history) = await context.Deployed.ReadRecordAsync(cancellation);
+        if (history.Damage is { } damage) context.Say($"warning: {damage}");
+
+        var point = await new RollbackPoints(cluster).FindAsync(history, cancellation) ?? throw new StageException(
+            "There is no roll to take back, because no deployment on record has changed the nodes. "
+                + "Restarts, new certificates and new instances are not taken back.",
+            $"{Advice.Plan} shows what runs and what would change");
+
+        var revisions = new RevisionStore(cluster);
+        var services = (await site.Ecs.ReadAsync(site.Present, cancellation)).Slots;
+        var former = history.ManifestOf(deployed.Nodes?.Roll == point.Roll ? deployed.FormerNodes : deployed.Nodes);
+        return new TakingBack(cluster, new()
+        {
+            Infra = cluster.Infra,
+            Point = point,
+            Former = await revisions.ReadAsync(point.Revisions, cancellation),
+            Present = await revisions.PresentAsync(cancellation),
+            Services = site.Present.Slots.Select(slot => slot.Name).Zip(services).ToDictionary(),
+            InstanceTypes = await site.TypesAsync(cancellation),
+            StoredSecrets = await context.StoredSecretsAsync(cancellation),
+            Tls = await site.Store.ReadTlsAsync(cancellation),
+
+            // On this machine the image is built for the Docker engine, whatever the instance type is.
+            FormerPlatforms = context.Settings.LocalRuntime == "containers" ? null : former?[Configuration.Platform],
+            AllowsDowngrade = context.Settings.AllowVersions.Contains(KnownVersions.Downgrade),
+        });
+    });
+
+    /// <summary>Returns the slots that the rollback has still to restart.</summary>
+    public List<string> SlotsLeft() => [.. plan.Targets().Except(plan.Present).Select(slot => slot.Key)];
+
+    /// <inheritdoc cref="RevisionStore.GoalAsync"/>
+    public Task<Goal> GoalAsync(bool register, CancellationToken cancellation)
+    {
+        var targets = plan.Targets();
+        var slots =
+            from slot in cluster.PresentGoal.Slots
+            let service = plan.Services[slot.Name]
+            where service.Exists || targets.ContainsKey(slot.Name)
+            select slot with { Roles = service.Roles ?? slot.Roles, Version = service.Version };
+        return new RevisionStore(cluster).GoalAsync(new(cluster.Infra.ClusterName, slots), targets, register, cancellation);
     }
 
     /// <param name="stage">The name that the outcome gets.</param>
-    public async Task<StageRun<RolledCluster>> RunAsync(string stage, bool ecsAlone)
+    public async Task<StageRun<RolledCluster>> RunAsync(CommandRun run, string stage, bool ecsAlone)
     {
-        var goal = await GoalAsync(register: true);
-        var last = await cluster.Site.Store.ReadRecordAsync(cluster.PresentGoal, run.Cancellation);
+        var goal = await GoalAsync(register: true, run.Cancellation);
 
         // The next note holds later deployments back. If the runner dies after it, Status must know of the rollback.
         await run.Work.BeforeAsync(Change.Prepares);
-        await run.Context.Deployed.NoteRollbackAsync(last?.RollId, run.Cancellation);
+        await run.Context.Deployed.ChangeAsync(Rejecting, run.Cancellation);
+        foreach (var change in run.Context.Deployed.Entry?.Changes ?? []) run.Output.Say(change);
 
         var policy = Policy with { EcsAlone = ecsAlone, AutomaticRollback = false };
         var rolled = await new ProvedRoll(run.Context, cluster).RunAsync(stage, goal, policy, run.Progress, run.Cancellation);
-        await run.Context.Deployed.NoteRolledBackAsync(run.Cancellation);
+        await new NodeJournal(cluster).FinishAsync(now => now.WithFinishedRoll(), rolled.Value, run.Cancellation);
         return rolled;
     }
 
-    private async Task RequireSecureSettingsAsync(Goal earlier)
+    private static Remedy Copying(Remedy before, KeyValuePair<string, long> secret) =>
+        $"{before}{Advice.To("Keystore").With("--keystore-setting", secret.Key).With("--keystore-version", secret.Value)}, then ";
+
+    private DeploymentRecord Rejecting(DeploymentRecord now)
     {
-        var needed = await cluster.Site.SecureSettingsOfAsync(earlier, run.Cancellation);
-        if (needed.Count == 0) return;
+        var next = now.WithRollback(plan.Point, plan.AddedSecrets);
+        var rejected = next.Deployed.Rejected == now.Deployed.Rejected ? null : next.History.ManifestOf(next.Deployed.Rejected);
+        if (rejected is null && SlotsLeft() is []) return next;
 
-        var keystore = cluster.Secrets.Names.Keystore;
-        var stored = await cluster.Secrets.Store.NamesAsync(keystore, run.Cancellation);
-        var missing = needed.Where(setting => !stored.Contains($"{keystore}/{setting}")).ToList();
-        if (missing.Count == 0) return;
-
-        var store = Advice.To("Keystore").With("--keystore-setting", missing[0]).With("--keystore-file", "FILE");
-        throw new StageException(
-            $"No slot was touched, because the earlier revision cannot start without deleted secure settings: {Words.List(missing)}.",
-            $"store each one again with {store}, then {Advice.Again}\nor revert the change in the repository, then {Advice.Deploy}");
+        var changes = next.History.ManifestOf(next.Deployed.Nodes) is { } good ? rejected?.Describe(good) : null;
+        var secrets = Manifest.OfSecrets(plan.AddedSecrets).Describe(Manifest.Empty);
+        return next.Listing([$"rollback of {Subject}", .. changes ?? [], .. secrets]);
     }
 }

@@ -15,7 +15,7 @@ internal static class AllWorks
     private static readonly string[] Gentle =
         ["PushToEcr", "ProvisionInfra", "Smoke", "Application", "Reader", "Shipper", "Monitoring", "RestoreDrill", "MoveIn"];
 
-    private static readonly string[] Rolls = ["RollService", "Rollback", "RefreshInstances", "Restart", "RotateSecrets"];
+    private static readonly string[] Rolls = ["RollService", "Rollback", "RefreshInstances", "Restart", "RenewDue", "RotateSecrets"];
 
     /// <summary>This rule leaves drills out, because a drill must not break a cluster that is half changed.</summary>
     private static readonly MeetingRule AllowsRolls = Allows([.. Gentle, .. Rolls]);
@@ -40,6 +40,7 @@ internal static class AllWorks
 
         new(["Restart"], "restarts the remaining slots", Cure.StoppedSlots, AllowsRolls),
 
+        new(["RenewDue"], "restarts the remaining slots", Cure.StoppedSlots, FinishedBy("RollService"), AllowsRolls),
         new(["RotateSecrets"], "finishes the same rotation", Cure.RotatedSlots, AllowsRolls),
 
         new(["WipeSlot"], "leaves a slot alone that has joined since", Cure.WipedSlot, AllowsRolls),

@@ -2,9 +2,11 @@ using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Amazon.ECS;
 using Quorum.Aws;
+using Quorum.Cluster.Deployments;
 using Quorum.LocalCloud.Apply;
 using Quorum.LocalCloud.Resources;
 using Quorum.LocalCloud.Ssm;
+using Quorum.Pipeline;
 using Quorum.Roll;
 
 namespace Quorum.Stories.Interruptions.Ends;
@@ -26,6 +28,7 @@ internal sealed partial class AwsFacts(Lab lab, Origin origin, Facts facts)
         var inventory = lab.World.Get<Inventory>();
         if (inventory.Instances.Exists(instance => instance.Runs)) await AddServicesAsync();
 
+        await AddRollbackPointAsync();
         foreach (var (name, value) in parameters.Where(parameter => !Diary.IsMatch(parameter.Key)))
         {
             if (name.EndsWith("/roll/record", StringComparison.Ordinal)) AddRoll(JsonNode.Parse(value)!);
@@ -38,6 +41,15 @@ internal sealed partial class AwsFacts(Lab lab, Origin origin, Facts facts)
         facts.Add("resources", $"{resources.Count}, {Facts.Digest(resources)}");
         foreach (var instance in inventory.Instances.Where(instance => instance.Runs))
             facts.Add($"instance of {instance.Group}", $"{instance.Type}, {origin.Age(instance.Id)}");
+    }
+
+    private async Task AddRollbackPointAsync()
+    {
+        using var context = new StageContext(lab.Settings, lab.Clock);
+        var history = (await context.Deployed.ReadRecordAsync(CancellationToken.None)).History;
+        facts.Add("the history", history.Damage ?? "readable");
+        foreach (var (slot, revision) in history.RollbackPoint?.Revisions.AsEnumerable() ?? [])
+            facts.Add($"the rollback point of {slot}", await RevisionAsync(context.EcsCluster, revision));
     }
 
     private void AddRoll(JsonNode record)
@@ -105,11 +117,11 @@ internal sealed partial class AwsFacts(Lab lab, Origin origin, Facts facts)
     }
 
     /// <summary>These parameters tell how the work went, and so they differ after an interruption.</summary>
-    [GeneratedRegex("/roll/(lock|last-drain|curl|stack)$")]
+    [GeneratedRegex("/roll/(lock|last-drain|curl|stack|history/.*)$")]
     private static partial Regex Diary { get; }
 
-    /// <summary>A roll's id has the time at which it began.</summary>
-    [GeneratedRegex(@",""roll"":""[^""]*""")]
+    /// <summary>A roll's id has the time at which it began, and the history also lists the interrupted run.</summary>
+    [GeneratedRegex(@",""roll"":""[^""]*""|,""history"":\{[^}]*\}")]
     private static partial Regex RollId { get; }
 
     [GeneratedRegex("/(bootstrapped$|api-key-ids/)")]

@@ -1,0 +1,46 @@
+using Quorum.Foundation;
+
+namespace Quorum.Cluster.Deployments;
+
+/// <summary>What a deployment brings to one part of a cluster: a value or a hash for each item, and never a secret's value.</summary>
+internal sealed class Manifest(IEnumerable<(Item Item, string Value)> items)
+{
+    public const char HashMark = '#';
+
+    private readonly Dictionary<Item, string> _values = items.DistinctBy(each => each.Item).ToDictionary();
+
+    public static Manifest Empty { get; } = new([]);
+
+    /// <summary>A hash of all items, under which the history keeps the manifest.</summary>
+    public string Id => field ??= ShortHash.Of(ToStored().Select(item => $"{item.Key}={item.Value}"));
+
+    public string? this[Item item] => _values.GetValueOrDefault(item);
+
+    public static string Hash(params IEnumerable<string> lines) => HashMark + ShortHash.Of(lines);
+
+    public static Manifest OfSecrets(IEnumerable<KeyValuePair<string, long>> versions) =>
+        new(versions.Select(secret => (new Item(ItemKind.Secret, secret.Key), $"{secret.Value}")));
+
+    /// <summary>Items of a kind that a later release has added are ignored.</summary>
+    public static Manifest FromStored(IReadOnlyDictionary<string, string> stored) => new(
+        from item in stored
+        let words = item.Key.Split(' ', 2)
+        where Enum.IsDefined(typeof(ItemKind), words[0])
+        select (new Item(Enum.Parse<ItemKind>(words[0]), words[^1]), item.Value));
+
+    public SortedDictionary<string, string> ToStored() =>
+        new(_values.ToDictionary(item => $"{item.Key.Kind} {item.Key.Name}", item => item.Value), StringComparer.Ordinal);
+
+    /// <summary>Lists what differs. A setting that only one of two releases knows is no difference.</summary>
+    public List<Difference> ChangesTo(Manifest next) =>
+    [
+        .. from item in _values.Keys.Union(next._values.Keys).OrderBy(item => item.Kind).ThenBy(item => item.Name, StringComparer.Ordinal)
+           where this[item] != next[item]
+           where item.Kind != ItemKind.Setting || (this[item] is not null && next[item] is not null)
+           select new Difference(item, this[item], next[item]),
+    ];
+
+    /// <summary>Returns the changes for people, a line each.</summary>
+    public IEnumerable<string> Describe(Manifest next) =>
+        ChangesTo(next).Where(change => !change.Item.IsDerived).Select(change => $"{change}");
+}

@@ -1,0 +1,142 @@
+using Amazon.ECS.Model;
+using Quorum.Infra;
+using Quorum.Provisioning;
+using Quorum.Roll;
+using Quorum.Rollout;
+using Quorum.Secrets;
+using Quorum.Stack.Graph;
+
+namespace Quorum.Cluster.Slots;
+
+/// <summary>A slot's task definition revision. Each method returns a changed copy, and registers nothing.</summary>
+internal sealed class Revision(TaskDefinition definition)
+{
+    private const string HeapVariable = "ES_JAVA_OPTS", ZoneVariable = "node.attr.zone";
+
+    public TaskDefinition Definition => definition;
+
+    public string Image => Container.Image;
+
+    public ElasticsearchVersion Version => Container.DockerLabels?.GetValueOrDefault(TaskDefinitionSpec.VersionLabel) is { } label
+        ? ElasticsearchVersion.Parse(label)
+        : ElasticsearchVersion.Unknown;
+
+    /// <summary>The team's secure settings, with the versions that they had when the revision was made.</summary>
+    public Dictionary<string, long> Secrets => Fingerprint.Where(secret => !SecureSettings.IsQuorums(secret.Key)).ToDictionary();
+
+    /// <summary>The ARN of the parameter with the node's certificate. It is null without TLS.</summary>
+    public string? Certificate => Container.Secrets?.Find(secret => secret.Name == TaskSecrets.CertificateVariable)?.ValueFrom;
+
+    private ContainerDefinition Container => TaskDefinitionSpec.ContainerOf(definition)!;
+
+    private IReadOnlyDictionary<string, long> Fingerprint => SecureSettings.Parse(Variable(SecureSettings.Variable)).Versions;
+
+    public bool HasTheContentOf(Revision other) => TaskDefinitionContent.Of(definition) == TaskDefinitionContent.Of(other.Definition);
+
+    /// <summary>Says whether the two differ in anything that a rollback is about.</summary>
+    public bool IsChangedIn(Revision later) => !In(later).HasTheContentOf(later);
+
+    /// <summary>Returns this revision with the certificates, the memory, the address and the stack of the slot's present one.</summary>
+    public Revision In(Revision present)
+    {
+        var now = present.Container;
+        var copy = WithVariablesOf(present, name => FollowsTheSite(name) || (Version == present.Version && NeedsAVersion(name)));
+        copy.Definition.Volumes = present.Definition.Volumes;
+        copy.Definition.TaskRoleArn = present.Definition.TaskRoleArn;
+        copy.Definition.ExecutionRoleArn = present.Definition.ExecutionRoleArn;
+
+        var container = copy.Container;
+        container.Memory = now.Memory;
+        container.MountPoints = now.MountPoints;
+        container.HealthCheck = now.HealthCheck;
+        container.Secrets = Mixed(container.Secrets, now.Secrets, secret => TaskSecrets.IsRotated(secret.Name));
+        container.DockerLabels =
+            new(Mixed(container.DockerLabels, now.DockerLabels, label => label.Key == TaskDefinitionSpec.RenewalLabel));
+        container.DockerLabels.Remove(TaskDefinitionSpec.RestartLabel);
+        return copy;
+    }
+
+    /// <summary>Returns this revision with another slot's image, and also its heap and attributes if both are of one group.</summary>
+    public Revision Like(Revision other, bool isOfItsGroup)
+    {
+        var copy = WithVariablesOf(other, name => isOfItsGroup && IsOfTheGroup(name));
+        copy.Container.Image = other.Image;
+        return copy;
+    }
+
+    /// <summary>Limits the heap to what an instance of this type can hold.</summary>
+    public Revision WithHeapFor(string instanceType)
+    {
+        var most = InstanceTypes.Find(instanceType)?.MaxHeapMiB;
+        var isTooLarge = int.TryParse(Variable(HeapVariable)?.Split("-Xmx")[^1].TrimEnd('m'), out var heap) && heap > most;
+        return isTooLarge ? WithVariable(HeapVariable, $"-Xms{most}m -Xmx{most}m") : this;
+    }
+
+    public Revision WithMemoryOf(string instanceType)
+    {
+        var copy = Copy();
+        copy.Container.Memory = TaskDefinitionSpec.MemoryMiB(instanceType);
+        return copy;
+    }
+
+    /// <summary>Replaces the team's secure settings. Quorum's own stay, because they depend on the version of Elasticsearch.</summary>
+    public Revision WithSecrets(IEnumerable<KeyValuePair<string, long>> versions, InfraOutputs infra)
+    {
+        var keystore = new SecureSettings(Fingerprint.Except(Secrets).Concat(versions).ToDictionary());
+        var named = new TaskSecrets(infra, Tls: null) { Keystore = keystore }.For(slot: "");
+        var secrets = named.Select(pair => new Secret { Name = pair.Key, ValueFrom = pair.Value });
+
+        var copy = WithVariable(SecureSettings.Variable, keystore.Fingerprint);
+        copy.Container.Secrets = Mixed(Container.Secrets, secrets, secret => TaskSecrets.SettingIn(secret.Name) is not null);
+        return copy;
+    }
+
+    private static bool FollowsTheSite(string variable) =>
+        variable is "QUORUM_TLS_TRUST" or "network.host" or "path.repo" or "cluster.routing.allocation.awareness.force.zone.values";
+
+    /// <summary>These follow the stack too, but an older Elasticsearch may not start with them.</summary>
+    private static bool NeedsAVersion(string variable) =>
+        variable is SlotBandwidth.Variable or ReadinessPort.Setting or ReadinessPort.FileVariable;
+
+    private static bool IsOfTheGroup(string variable) =>
+        variable == HeapVariable || (variable != ZoneVariable && variable.StartsWith("node.attr.", StringComparison.Ordinal));
+
+    private string? Variable(string name) => Container.Environment?.Find(variable => variable.Name == name)?.Value;
+
+    /// <param name="value">An empty value removes the variable.</param>
+    private Revision WithVariable(string name, string value)
+    {
+        var copy = Copy();
+        copy.Container.Environment = Mixed(Container.Environment, [], variable => variable.Name == name);
+        if (value != "") copy.Container.Environment.Add(new() { Name = name, Value = value });
+        return copy;
+    }
+
+    private Revision WithVariablesOf(Revision other, Func<string, bool> isTaken)
+    {
+        var copy = Copy();
+        copy.Container.Environment = Mixed(Container.Environment, other.Container.Environment, variable => isTaken(variable.Name));
+        return copy;
+    }
+
+    private static List<T> Mixed<T>(IEnumerable<T>? own, IEnumerable<T>? other, Func<T, bool> isFromTheOther) =>
+        [.. (own ?? []).Where(item => !isFromTheOther(item)), .. (other ?? []).Where(isFromTheOther)];
+
+    /// <summary>Other readers share the SDK's objects, so those must not change.</summary>
+    private Revision Copy()
+    {
+        var copy = ShallowCopy(definition);
+        copy.ContainerDefinitions = definition.ContainerDefinitions.ConvertAll(ShallowCopy);
+        return new(copy);
+    }
+
+    private static T ShallowCopy<T>(T original)
+        where T : new()
+    {
+        var copy = new T();
+        foreach (var property in typeof(T).GetProperties().Where(property => property.CanWrite))
+            property.SetValue(copy, property.GetValue(original));
+
+        return copy;
+    }
+}

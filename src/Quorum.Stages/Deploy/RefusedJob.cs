@@ -1,0 +1,40 @@
+using Quorum.Cluster;
+using Quorum.Cluster.Deployments;
+using Quorum.Foundation;
+using Quorum.History;
+using Quorum.Roll.Back;
+using Quorum.Running;
+
+namespace Quorum.Deploy;
+
+/// <summary>What a job still does after it has refused to undo a hotfix or a rollback.</summary>
+internal static class RefusedJob
+{
+    /// <summary>Each runs even if the other fails.</summary>
+    public static IReadOnlyList<Command> After(Exception failure) =>
+        Invocation.Current is { IsJob: true } && HeldBackException.In(failure) is not null
+            ? [new LoginsCommand(), new RenewDueCommand()]
+            : [];
+
+    private sealed record LoginsCommand : Command
+    {
+        public override Effect Effect => Effect.ChangesCluster;
+
+        /// <summary>No target runs it. The next job finishes an interrupted run.</summary>
+        public override bool IsRecorded => false;
+
+        public override Task<StageOutcome> PreviewAsync(CommandRun run) =>
+            Task.FromResult(StageOutcome.Planned(Name, "would apply the logins that this branch has removed or added"));
+
+        public override async Task<StageOutcome> RunAsync(CommandRun run)
+        {
+            var guard = new RemovalGuard(run.Context, confirm: null);
+            var changes = await guard.ApplyOwnLoginsAsync(await run.ClusterAsync(), run.Progress, run.Cancellation);
+            if (changes is []) return StageOutcome.Unchanged(Name, "this branch has no login to remove or add");
+
+            var summary = string.Join("; ", changes);
+            await run.Context.Deployed.ChangeAsync(now => now.Listing($"only the logins of a refused run: {summary}"), run.Cancellation);
+            return StageOutcome.Changed(Name, summary);
+        }
+    }
+}

@@ -1,0 +1,90 @@
+using Quorum.Cluster.Deployments;
+using Quorum.Declarations;
+using Quorum.Declarations.Deploying;
+using Quorum.Images;
+using Quorum.Infra;
+using Quorum.Infra.Config;
+using Quorum.Input.Settings;
+using Quorum.Provisioning.Pinning;
+using Quorum.Settings;
+
+namespace Quorum.History;
+
+/// <summary>What a checkout or a commit declares, as a manifest for each part. Each is read once, when it is first needed.</summary>
+internal sealed class Configuration(QuorumSettings settings)
+{
+    public static readonly Item Platform = new(ItemKind.Setting, "ImagePlatform");
+    public static readonly Item HttpsCertificate = new(ItemKind.Setting, "httpsCertificate");
+
+    public QuorumSettings Settings => settings;
+
+    public IReadOnlyList<Definition> Declared => field ??= ClusterDeclarations.Read(settings);
+
+    public Manifest Stack => field ??= new([.. StackSettings(), .. GroupSettings(), .. FileItems.OfInfra(settings.Root)]);
+
+    public Manifest Nodes => field ??= NodesOn(PlannedNode.Of(settings.Infra.Slots));
+
+    public Manifest Definitions =>
+        field ??= new(Declared.Select(each => (new Item(ItemKind.Definition, $"{each.Id}"), Manifest.HashMark + each.Hash)));
+
+    public Manifest Kibana => field ??= new(settings.Kibana ? FileItems.OfKibana(settings) : []);
+
+    private List<(Item, string)> Image => field ??= [.. ImageSettings(), .. FileItems.OfNodes(settings)];
+
+    /// <summary>A run that skips <c>ProvisionInfra</c> deploys its image to the stack's slots, and not to the declared ones.</summary>
+    public Manifest NodesOn(IEnumerable<PlannedNode> nodes) =>
+        new([.. Image, .. nodes.OrderBy(node => node.Slot, StringComparer.Ordinal).GroupBy(node => node.Group).SelectMany(GroupItems)]);
+
+    private IEnumerable<(Item, string)> StackSettings()
+    {
+        var infra = AmiLock.Pinned(settings);
+        foreach (var key in InfraConfigKeys.All.Where(key => !key.Option.ByPipeline && key.Property.Name != nameof(infra.NodeGroups)))
+        {
+            // A boot command or the address of a state backend may hold a password.
+            var value = key.Get(infra);
+            var isHidden = key.Property.Name is nameof(infra.BootCommands) or nameof(infra.StateBackend) or nameof(infra.SecretsProvider);
+            yield return (new(ItemKind.Setting, Setting.OfKey(key.Name)?.Parameter ?? key.Name), isHidden ? Manifest.Hash(value) : value);
+        }
+    }
+
+    private IEnumerable<(Item, string)> GroupSettings() =>
+        from each in settings.NodeGroups == "" ? [] : settings.Infra.Groups
+        from key in NodeGroup.Keys
+        let value = key.GetValue(each)
+        where value is not null
+        select (new Item(ItemKind.GroupSetting, $"{nameof(settings.NodeGroups)}.{each.Name}.{key.Name}"), TextOf(value));
+
+    private IEnumerable<(Item, string)> ImageSettings()
+    {
+        var version = settings.ElasticsearchVersion;
+        var digest = BaseLock.Read(settings.Root).DigestOf(settings.BaseImage, requirePinned: false);
+
+        yield return (new(ItemKind.Setting, nameof(settings.ElasticsearchVersion)), version);
+        yield return (new(ItemKind.Setting, nameof(settings.BaseImage)), settings.BaseImage.Replace($":{version}", ":VERSION"));
+        yield return (new(ItemKind.Setting, "the pin of the base image"), Manifest.Hash(digest ?? ""));
+        yield return (Platform, settings.Platform);
+    }
+
+    private static IEnumerable<(Item, string)> GroupItems(IGrouping<string, PlannedNode> group)
+    {
+        var node = group.First();
+        (ItemKind Kind, string What, string Value)[] items =
+        [
+            (ItemKind.Task, "heap", node.HeapMiB is { } heap ? $"{heap}m" : ""),
+            (ItemKind.Task, "attributes", TextOf(node.Attributes)),
+            (ItemKind.Shape, "roles", TextOf(node.Roles)),
+            (ItemKind.Shape, "instance type", node.InstanceType),
+            (ItemKind.Shape, "slots", TextOf(group.Select(each => each.Slot))),
+        ];
+        return from item in items
+               where item.Value != ""
+               select (new Item(item.Kind, $"the {item.What} of the group {group.Key}"), item.Value);
+    }
+
+    private static string TextOf(object value) => value switch
+    {
+        IReadOnlyDictionary<string, string> map => TextOf(map.Select(pair => $"{pair.Key}={pair.Value}")),
+        IEnumerable<string> list => string.Join(',', list.Order(StringComparer.Ordinal)),
+        _ => $"{value}",
+    };
+}

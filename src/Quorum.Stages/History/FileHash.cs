@@ -1,0 +1,38 @@
+using System.Security.Cryptography;
+using System.Text;
+using Quorum.Cluster.Deployments;
+using Quorum.Images;
+using Quorum.Images.Config;
+
+namespace Quorum.History;
+
+/// <summary>Hashes a file without its blank lines and its lines of comment, so that a comment does not count as a change.</summary>
+internal static class FileHash
+{
+    public static string Of(string path, FileContent content)
+    {
+        if (CommentMarkOf(path) is not { } mark) return Manifest.Hash(content.Digest);
+
+        // Latin-1 keeps every byte, whatever the file's encoding is.
+        using var reader = new StreamReader(content.WithoutMark().Open(), Encoding.Latin1, detectEncodingFromByteOrderMarks: false);
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        while (reader.ReadLine() is { } line)
+        {
+            if (path == PluginList.FileName) line = line.Split(" #")[0].Trim();
+            if (Counts(line.TrimStart(), mark)) hash.AppendData(Encoding.Latin1.GetBytes($"{line}\n"));
+        }
+
+        return Manifest.Hash(Convert.ToHexString(hash.GetCurrentHash()));
+    }
+
+    private static bool Counts(string line, string mark) =>
+        line is ['#', '!', ..] || (line.Length > 0 && !line.StartsWith(mark, StringComparison.Ordinal));
+
+    private static string? CommentMarkOf(string path) => Path.GetExtension(path) switch
+    {
+        _ when path == BuildContext.DockerfileName => "#",
+        ".options" or ".properties" or ".txt" or ".yml" or ".yaml" or ".sh" or ".conf" => "#",
+        ".cs" or ".java" or ".policy" => "//",
+        _ => null,
+    };
+}

@@ -1,0 +1,107 @@
+using Quorum.Clients.Git;
+using Quorum.Cluster;
+using Quorum.Cluster.Deployments;
+using Quorum.Declarations;
+using Quorum.Foundation;
+using Quorum.Pipeline;
+
+namespace Quorum.History;
+
+/// <summary>Reads the three sides of each part, and compares them. It changes nothing.</summary>
+/// <param name="isMainsWorkflow">The checkout is the main branch in a workflow, or the preview of a merge into it.</param>
+/// <param name="command">The command that the advice repeats.</param>
+internal sealed class ForeignChangeReader(StageContext context, DeploymentRecord record, bool isMainsWorkflow, Advice command) : IDisposable
+{
+    private readonly PastConfigurations _past = new(context.Settings);
+
+    private Deployed Deployed => record.Deployed;
+
+    /// <summary>Says whether a deployment that this checkout lacks has applied its logins, and no more.</summary>
+    public bool LacksEarlierLogins => GapTo(Deployed.Logins?.Commit) is not null;
+
+    public async Task<List<ForeignChanges>> OfStackAsync(CancellationToken cancellation)
+    {
+        if (GapTo(Deployed.Stack?.Commit) is not { IsOfOwnEdits: false } gap) return [];
+
+        var stack = (await context.Provisioning().ReadAsync(context.Settings, cancellation)).Graph;
+        var removals = ThreeWay.Undone(
+            Removals.OfStack(stack, context.Settings.Infra),
+            _past.Read(gap.Since, then => Removals.OfStack(stack, then.Settings.Infra)),
+            (removal, then) => !then.Exists(each => each.Key == removal.Key));
+        var undone = Undone(Deployed.Stack, then => then.Stack).SelectMany(part => part.Removals);
+        return [new(gap, [.. removals, .. undone]) { IsOfStack = true }];
+    }
+
+    public List<ForeignChanges> OfImages() =>
+    [
+        .. Undone(Deployed.Nodes, then => then.Nodes),
+        .. Undone(record.History.IsPartlyRolled ? Deployed.Tried : null, then => then.Nodes),
+        .. Undone(context.Settings.Kibana ? Deployed.Kibana : null, then => then.Kibana),
+    ];
+
+    /// <param name="cluster">Null for the cluster that is provisioned.</param>
+    public async Task<List<ForeignChanges>> OfDefinitionsAsync(ProvisionedCluster? cluster, CancellationToken cancellation)
+    {
+        var gaps = new[] { Deployed.Logins, Deployed.Definitions }.Select(part => GapTo(part?.Commit)).OfType<Gap>().ToList();
+        if (gaps is []) return [];
+
+        var removals = await new Removals(context).OfDefinitionsAsync(cluster, cancellation);
+        return [.. gaps.Select(Across), .. Undone(Deployed.Definitions, then => then.Definitions)];
+
+        ForeignChanges Across(Gap gap)
+        {
+            var asked = (removals ?? []).Where(removal => !gap.IsOfOwnEdits || removal.Verb == Removal.OfEndedLogin);
+            var common = _past.Read(gap.Since, then => then.Declared);
+            return new(gap, ThreeWay.Undone(asked, common, (removal, then) => removal.IsDeclaredBy!(then))) { IsUnread = removals is null };
+        }
+    }
+
+    /// <summary>Says whether this checkout's history has decided on a change. A user that it removed goes, whatever its rights.</summary>
+    public bool IsOwn(Change change, IReadOnlyList<ForeignChanges> parts) => parts.All(part =>
+    {
+        if (part.Gap.Since is []) return false;
+        if (!part.Removals.Exists(removal => removal.About == $"{change.Id}")) return true;
+
+        var declared = _past.Read(part.Gap.Since, then => then.Declared).SelectMany(definitions => definitions);
+        return change.Verb == Verb.Disable && declared.Any(definition => definition.Id == change.Id);
+    });
+
+    public void Dispose() => _past.Dispose();
+
+    /// <summary>A part that a release before 1.4.0 deployed has no manifest, and only its removals are asked about.</summary>
+    private List<ForeignChanges> Undone(DeployedPart? part, Func<Configuration, Manifest> manifestOf)
+    {
+        if (part?.Commit is not { } commit || (part.Manifest is null && !Deployed.IsDamaged)) return [];
+        if (part.Manifest == manifestOf(context.Wanted).Id) return [];
+
+        // What a person has undone by going back is no longer deployed.
+        if (GapTo(commit with { WentBackFrom = null }) is not { IsOfOwnEdits: false } gap || GoesBackOnPurpose(gap)) return [];
+        if (_past.ManifestOf(part, record.History, manifestOf) is not { } deployed) return [];
+
+        // The last common commit comes first, because it explains most differences.
+        var undone = ThreeWay.Undone(deployed, manifestOf(context.Wanted), _past.Read(gap.Since.Reverse(), manifestOf));
+        return [new(gap, [.. undone.Where(change => !change.Item.IsDerived && !IsTyped(change.Item)).Select(Removal.Undoing)])];
+    }
+
+    private bool GoesBackOnPurpose(Gap gap)
+    {
+        if (!RunStarter.IsAPersonsChoice(Invocation.Current?.Variable ?? Environment.GetEnvironmentVariable)) return false;
+        if (gap.MayBeOlder) return true;
+
+        var checkout = new Checkout(context.Settings.Root);
+        return checkout.TipOf(context.Settings.Infra.GitHubBranch) is { } tip && tip != checkout.Head() && checkout.LeadsTo(tip);
+    }
+
+    /// <summary>A value that a person has typed is meant, and it hides the value of every commit.</summary>
+    private bool IsTyped(Item item)
+    {
+        if (isMainsWorkflow || item.Kind is not (ItemKind.Setting or ItemKind.GroupSetting)) return false;
+
+        var name = item.Name.Split('.')[0];
+        var typed = Invocation.Current?.Shaping(Advice.Deploy) ?? [];
+        return typed.Any(option => option.Name == $"--{InputProblem.Kebab(name)}" || $"{option.Name} {option.Value}".Contains($"{name}="));
+    }
+
+    private Gap? GapTo(DeployedCommit? commit) =>
+        commit is null ? null : Gap.Between(commit, context.Settings.Root, isMainsWorkflow, command);
+}

@@ -1,0 +1,64 @@
+using Quorum.Cluster.Deployments;
+using Quorum.Foundation;
+using Quorum.Pipeline;
+
+namespace Quorum.History;
+
+/// <summary>How a checkout compares with the record of what is deployed.</summary>
+/// <param name="Content">The hash of what it would bring to the nodes.</param>
+/// <param name="Rollback">Null when no rollback is in effect.</param>
+internal sealed record NextDeployment(
+    DeploymentRecord Record, Configuration Wanted, Manifest Nodes, string Content, RollbackVerdict? Rollback)
+{
+    /// <summary>A rollback keeps the nodes as they are.</summary>
+    public bool IsHeld => Rollback is { Holds: true } && !Wanted.Settings.Consent.AllowsThisRun(RollbackVerdict.ConsentName);
+
+    public Advice Overruling =>
+        Wanted.Settings.Consent.Allowing([RollbackVerdict.ConsentName], Advice.Deploy with { OfThisCheckout = true });
+
+    public HeldBackException? Refusal => IsHeld ? Rollback!.Refusal(Record.Deployed, Overruling) : null;
+
+    public IEnumerable<string> Warnings => new[] { Record.History.Damage, IsHeld ? null : Rollback?.Warning }.OfType<string>();
+
+    /// <summary>Reads the comparison for the declared slots. The stack need not have them yet.</summary>
+    /// <param name="tag">The tag of the checkout's image.</param>
+    public static Task<NextDeployment> ReadAsync(StageContext context, string tag, CancellationToken cancellation) =>
+        ReadAsync(context, tag, [.. PlannedNode.Of(context.Settings.Infra.Slots)], cancellation);
+
+    public static async Task<NextDeployment> ReadAsync(
+        StageContext context, string tag, IReadOnlyList<PlannedNode> slots, CancellationToken cancellation)
+    {
+        var record = await context.Deployed.ReadRecordAsync(cancellation);
+        var next = new NextDeployment(record, context.Wanted, context.Wanted.NodesOn(slots), PartContent.OfNodes(tag, slots), null);
+        if (record.Deployed.Rejected is null) return next;
+
+        var (deployed, history) = record;
+        using var past = new PastConfigurations(context.Settings);
+        var facts = new RollbackFacts(deployed, next.Content, next.Nodes)
+        {
+            Rejected = NodesOf(deployed.Rejected),
+            Before = NodesOf(deployed.BeforeRejected ?? deployed.Nodes),
+            Running = NodesOf(deployed.Nodes),
+        };
+        if (history.RejectedSecrets is { Count: > 0 } secrets)
+            facts = facts with { RejectedSecrets = secrets, StoredSecrets = await context.StoredSecretsAsync(cancellation) };
+
+        return next with { Rollback = RollbackVerdict.Of(facts) };
+
+        Manifest? NodesOf(DeployedPart? part) => past.ManifestOf(part, history, then => then.Nodes);
+    }
+
+    /// <summary>Lists what the deployment changes, as the history will. A part without a manifest is left out.</summary>
+    public IReadOnlyList<string> Changes(bool skipsTheStack = false)
+    {
+        var deployed = Record.Deployed;
+        (DeployedPart? Part, Manifest Next)[] parts =
+        [
+            (skipsTheStack ? null : deployed.Stack, Wanted.Stack),
+            (IsHeld ? null : deployed.Nodes, Nodes),
+            (deployed.Definitions, Wanted.Definitions),
+            (Wanted.Settings.Kibana ? deployed.Kibana : null, Wanted.Kibana),
+        ];
+        return StageException.Few([.. parts.SelectMany(each => Record.History.ManifestOf(each.Part)?.Describe(each.Next) ?? [])]);
+    }
+}

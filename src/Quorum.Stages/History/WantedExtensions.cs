@@ -1,0 +1,25 @@
+using Quorum.Foundation;
+using Quorum.Pipeline;
+using Quorum.Rollout;
+using Quorum.Secrets;
+
+namespace Quorum.History;
+
+/// <summary>What the next deployment would bring.</summary>
+internal static class WantedExtensions
+{
+    extension(StageContext context)
+    {
+        /// <summary>What the checkout declares. It is read once, so that an edit during the roll is not recorded as deployed.</summary>
+        public Configuration Wanted => context.Part(() => new Configuration(context.Settings));
+
+        /// <summary>Returns the version of each of the team's secure settings that was not removed. It decrypts none.</summary>
+        public async Task<Dictionary<string, long>> StoredSecretsAsync(CancellationToken cancellation)
+        {
+            var names = new SecretNames(context.Settings.ParameterPath, context.Settings.ClusterName);
+            var store = new SecretStore(context.Aws.Ssm, Redaction.Shared);
+            var stored = await SecureSettings.ReadAsync(store, names, ElasticsearchVersion.Unknown, cancellation);
+            return stored.Versions.Where(secret => !SecureSettings.IsQuorums(secret.Key)).ToDictionary();
+        }
+    }
+}

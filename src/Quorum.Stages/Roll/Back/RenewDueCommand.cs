@@ -1,0 +1,74 @@
+using Quorum.Certificates;
+using Quorum.Cluster;
+using Quorum.Cluster.Deployments;
+using Quorum.Foundation;
+using Quorum.History;
+using Quorum.Pipeline;
+using Quorum.Running;
+using Quorum.Secrets;
+using Quorum.Status;
+
+namespace Quorum.Roll.Back;
+
+/// <summary>Renews the certificates that are due, in a roll of the running revisions. It applies nothing of the checkout.</summary>
+internal sealed record RenewDueCommand : Command
+{
+    public override Effect Effect => Effect.ChangesCluster;
+
+    private StageOutcome NothingDue => StageOutcome.Unchanged(Name, "no node's certificate is due");
+
+    public override async Task<StageOutcome> RunAsync(CommandRun run)
+    {
+        var cluster = await run.ClusterAsync();
+        var renewal = cluster.Renewal(run.Progress);
+        await renewal.RequireNoneExpiredAsync(run.Cancellation);
+
+        var https = await RenewHttpsAsync(run, cluster);
+        var renewed = await renewal.RenewWhatIsDueAsync(run.Settings.ClientsRestarted, run.Cancellation);
+        var isDue = !renewed.LacksCaKey && await cluster.Certificates.ReadAsync(run.Cancellation) is { AreNodesDue: true };
+        var rolls = isDue || https == HttpsChange.Switched || run.Work.Resumed is not null;
+        var outcome = renewed.AddTo(rolls ? await RollAsync(run, cluster) : NothingDue);
+        if (https != HttpsChange.WaitsForClients) return outcome;
+
+        return outcome
+            .With(StageOutcome.Warning, "port 9200 keeps its certificate: running applications may not know the next one's CA")
+            .Advising($"restart the applications, then {Advice.To(Name).With("--clients-restarted")}");
+    }
+
+    public override async Task<StageOutcome> PreviewAsync(CommandRun run)
+    {
+        var lives = await (await run.ClusterAsync()).Certificates.ReadAsync(run.Cancellation);
+        if (lives?.Refusal() is { } refusal) throw refusal;
+
+        var steps = lives?.Planned(rolls: lives.AreNodesDue).ToList() ?? [];
+        return steps is [] ? NothingDue : StageOutcome.Planned(Name, $"would {Words.List(steps)}");
+    }
+
+    /// <summary>The team renews its own certificate by storing a new one in the parameter that is deployed.</summary>
+    private static async Task<HttpsChange> RenewHttpsAsync(CommandRun run, ProvisionedCluster cluster)
+    {
+        if (await cluster.Certificates.ReadAsync(run.Cancellation) is not { State.Https: not null }) return HttpsChange.None;
+
+        var (deployed, history) = await run.Context.Deployed.ReadRecordAsync(run.Cancellation);
+        using var past = new PastConfigurations(run.Settings);
+        var stack = past.ManifestOf(deployed.Stack, history, then => then.Stack);
+        if (stack?[Configuration.HttpsCertificate] is not [_, ..] source) return HttpsChange.None;
+
+        var choice = new HttpsChoice(cluster.Secrets.Store, cluster.Secrets.Names, cluster.Infra, run.Context.Clock);
+        var change = await choice.ApplyAsync(source, run.Settings.ClientsRestarted, run.Cancellation);
+        cluster.ForgetLogins();
+        return change;
+    }
+
+    private async Task<StageOutcome> RollAsync(CommandRun run, ProvisionedCluster cluster)
+    {
+        await LossAdvice.RequireNoneOfPresentRevisionsAsync(run.Context, run.Cancellation);
+        await new ShapeChange(run.Context, cluster).RequireFinishedAsync(run.Cancellation);
+
+        var goal = await new RunningRevisions(cluster).RenewedAsync(run.Cancellation);
+        var roll = new ProvedRoll(run.Context, cluster);
+        var (outcome, rolled) = await roll.RunAsync(Name, goal, RollPolicies.For(run.Settings), run.Progress, run.Cancellation);
+        run.Results.Keep(rolled);
+        return outcome;
+    }
+}

@@ -1,0 +1,139 @@
+using Quorum.Cluster.Deployments;
+using Quorum.Cluster.Slots;
+using Quorum.Foundation;
+using Quorum.Provisioning;
+using Quorum.Rollout;
+using Quorum.Rollout.Versions;
+using Quorum.Secrets;
+using Quorum.Settings;
+
+namespace Quorum.Roll.Back;
+
+/// <summary>Works out, from what was read, which revision a rollback gives each slot.</summary>
+internal sealed class RollbackPlan
+{
+    private const string DeployItAgain = "deploy the version or configuration that you want back";
+
+    public required InfraOutputs Infra { get; init; }
+
+    public required RollbackPoint Point { get; init; }
+
+    /// <summary>The revisions of <see cref="Point"/> that still exist.</summary>
+    public required IReadOnlyDictionary<string, Revision> Former { get; init; }
+
+    public required IReadOnlyDictionary<string, Revision> Present { get; init; }
+
+    public required IReadOnlyDictionary<string, SlotService> Services { get; init; }
+
+    /// <summary>The types of the instances that are registered for each slot.</summary>
+    public required ILookup<string, string> InstanceTypes { get; init; }
+
+    /// <summary>Today's version of each secure setting that was not removed.</summary>
+    public required IReadOnlyDictionary<string, long> StoredSecrets { get; init; }
+
+    public required TlsState? Tls { get; init; }
+
+    /// <summary>The platforms that the former image was built for, if the history has them.</summary>
+    public required string? FormerPlatforms { get; init; }
+
+    public required bool AllowsDowngrade { get; init; }
+
+    /// <summary>The secure settings that the rejected deployment added. The former image may not start with them.</summary>
+    public Dictionary<string, long> AddedSecrets => SecretsOf(Present).Concat(Point.Secrets)
+        .ExceptBy(SecretsOf(Former).Keys, secret => secret.Key)
+        .Where(secret => StoredSecrets.ContainsKey(secret.Key))
+        .ToDictionary();
+
+    /// <summary>The former version of each secure setting that has a newer value now.</summary>
+    public Dictionary<string, long> ChangedSecrets =>
+        SecretsOf(Former).Where(secret => StoredSecrets.GetValueOrDefault(secret.Key) > secret.Value).ToDictionary();
+
+    public List<string> RemovedSecrets => [.. SecretsOf(Former).Keys.Except(StoredSecrets.Keys)];
+
+    /// <returns>The revision for each slot. A slot that must stay on a newer version is left out.</returns>
+    /// <exception cref="StageException">A slot cannot go back.</exception>
+    public Dictionary<string, Revision> Targets()
+    {
+        var targets = new Dictionary<string, Revision>();
+        foreach (var slot in Infra.Slots)
+        {
+            if (FormerOf(slot) is { } former && TargetOf(slot, former) is { } target) targets[slot.Name] = target;
+        }
+
+        return targets;
+    }
+
+    private static Dictionary<string, long> SecretsOf(IReadOnlyDictionary<string, Revision> revisions) =>
+        revisions.Values.SelectMany(revision => revision.Secrets).DistinctBy(secret => secret.Key).ToDictionary();
+
+    /// <summary>A slot that was added since has no former revision, so it follows another slot.</summary>
+    private Revision? FormerOf(SlotOutputs slot)
+    {
+        if (Former.TryGetValue(slot.Name, out var former)) return former;
+        if (Point.Revisions.TryGetValue(slot.Name, out var arn)) throw new StageException($"{arn} does not exist any more", DeployItAgain);
+
+        var sibling = Infra.Slots.FirstOrDefault(each => each.Group == slot.Group && Former.ContainsKey(each.Name));
+        var other = sibling is null ? Former.Values.FirstOrDefault() : Former[sibling.Name];
+        if (!Present.TryGetValue(slot.Name, out var present) || other?.Version != present.Version) return null;
+
+        return present.Like(other!, isOfItsGroup: sibling is not null).WithSecrets(other!.Secrets, Infra);
+    }
+
+    private Revision? TargetOf(SlotOutputs slot, Revision former)
+    {
+        var present = Present.GetValueOrDefault(slot.Name, former);
+        var type = TaskDefinitionSpec.Smallest([slot.InstanceType, .. InstanceTypes[slot.Name]]);
+        var secrets = StoredSecrets.IntersectBy(former.Secrets.Keys, secret => secret.Key).ToDictionary();
+        var target = former.In(present).WithHeapFor(type).WithSecrets(secrets, Infra);
+
+        // A node reads today's value of a secure setting whenever it starts, so no restart would bring the former one back.
+        var hasSameSettings = secrets.Keys.ToHashSet().SetEquals(present.Secrets.Keys);
+        if (hasSameSettings && target.HasTheContentOf(present.WithSecrets(secrets, Infra))) return present;
+
+        RequireNoRotation(former);
+        RequireSameRoles(slot, former, present);
+        RequireThePlatform(slot);
+        return MayRun(slot, former.Version, present.Version) ? target.WithMemoryOf(type) : null;
+    }
+
+    private void RequireNoRotation(Revision former)
+    {
+        if (Tls is null || former.Certificate is not { } named) return;
+        if (named.Contains($"/tls/{Tls.Certificates}/", StringComparison.Ordinal)) return;
+
+        throw new StageException(
+            $"{former.Definition.Family}:{former.Definition.Revision} ran with certificates that have been rotated since "
+                + $"({named[named.IndexOf("/tls/", StringComparison.Ordinal)..]})",
+            $"{DeployItAgain}: a deployment uses the present certificates");
+    }
+
+    private static void RequireSameRoles(SlotOutputs slot, Revision former, Revision present)
+    {
+        if (!RoleChanges.Differ(RoleChanges.RolesOf(present.Definition), RoleChanges.RolesOf(former.Definition))) return;
+
+        throw new StageException(
+            $"The last roll changed the roles of {slot.Name}, and a rollback moves neither copies nor votes.",
+            $"declare the slots as they were, then {Advice.Deploy}");
+    }
+
+    private void RequireThePlatform(SlotOutputs slot)
+    {
+        var needed = InstanceTypes[slot.Name].Select(QuorumSettings.PlatformOf);
+        if (FormerPlatforms is null || needed.Except(FormerPlatforms.Split('+')).FirstOrDefault() is not { } missing) return;
+
+        throw new StageException($"{slot.Name} runs on {missing} now, and the former image is only for {FormerPlatforms}.", DeployItAgain);
+    }
+
+    private bool MayRun(SlotOutputs slot, ElasticsearchVersion former, ElasticsearchVersion present)
+    {
+        if (former.IsKnown && former == present) return true;
+
+        // A slot that came up with the new version stays there. One that did not may try its former one.
+        if (AllowsDowngrade) return Services[slot.Name].Task is not { Health: TaskHealth.Healthy };
+
+        throw new StageException(
+            $"{slot.Name} ran Elasticsearch {former} before and runs {present} now: an older version cannot use its data path",
+            "deploy a fixed newer version; or, for slots that did not come up with it, "
+                + $"{Advice.Rollback.With("--allow-versions", KnownVersions.Downgrade)}: Elasticsearch refuses data that is too new");
+    }
+}

@@ -1,0 +1,75 @@
+using Quorum.Certificates;
+using Quorum.Clients.Aws;
+using Quorum.Cluster.Deployments;
+using Quorum.History;
+using Quorum.Pipeline;
+using Quorum.Roll.Points;
+using Quorum.Rollout;
+
+namespace Quorum.Roll.Back;
+
+/// <summary>Makes goals from the revisions that the slots run, so that nothing of the checkout reaches the nodes.</summary>
+internal sealed class RunningRevisions(ProvisionedCluster cluster)
+{
+    private readonly RevisionStore _revisions = new(cluster);
+
+    private DeployedStore Store => cluster.Context.Deployed;
+
+    /// <summary>Returns the goal that gives each slot with a service today's certificates.</summary>
+    public async Task<Goal> RenewedAsync(CancellationToken cancellation)
+    {
+        var lives = await cluster.Certificates.ReadAsync(cancellation);
+        var renewal = lives is { AreNodesDue: true } ? lives.State.Renewal : null;
+        var renewed = lives is null ? [] : await cluster.Site.WithPresentCertificatesAsync(lives.State, cancellation, renewal);
+        var present = await _revisions.PresentAsync(cancellation);
+        var slots =
+            from slot in cluster.PresentGoal.Slots
+            where present.ContainsKey(slot.Name)
+            let now = present[slot.Name]
+            select slot with { Target = renewed.GetValueOrDefault(slot.Name, now.Definition.TaskDefinitionArn), Version = now.Version };
+        return new(cluster.Infra.ClusterName, slots);
+    }
+
+    /// <summary>While a rollback is in effect, takes only the certificates from a goal, and adds today's secure settings.</summary>
+    public async Task<Goal> KeepRollbackAsync(Goal goal, CancellationToken cancellation)
+    {
+        if ((await Store.ReadAsync(cancellation)).Rejected is null) return goal;
+
+        var rejected = await RejectedSecretsAsync(cancellation);
+        await Store.ChangeAsync(now => now with { History = now.History with { RejectedSecrets = rejected } }, cancellation);
+
+        var secrets = (await cluster.Context.StoredSecretsAsync(cancellation)).Except(rejected).ToList();
+        var present = await _revisions.PresentAsync(cancellation);
+        var wanted = await _revisions.ReadAsync(RevisionStore.TargetsOf(goal), cancellation);
+        var targets = wanted.ToDictionary(
+            slot => slot.Key, slot => present.GetValueOrDefault(slot.Key, slot.Value).In(slot.Value).WithSecrets(secrets, cluster.Infra));
+        return await _revisions.GoalAsync(goal, targets, register: true, cancellation);
+    }
+
+    /// <summary>Names the secure settings that each slot would get, change or lose during a rollback.</summary>
+    public async Task<ILookup<string, string>> ChangedSecretsAsync(CancellationToken cancellation)
+    {
+        var stored = await cluster.Context.StoredSecretsAsync(cancellation);
+        var wanted = Manifest.OfSecrets(stored.Except(await RejectedSecretsAsync(cancellation)));
+        var changes =
+            from slot in await _revisions.PresentAsync(cancellation)
+            from change in Manifest.OfSecrets(slot.Value.Secrets).ChangesTo(wanted)
+            select (Slot: slot.Key, change.Item.Name);
+        return changes.ToLookup(change => change.Slot, change => change.Name);
+    }
+
+    /// <summary>Release 1.3.0 did not record them, but the roll record of its rollback names the rejected revisions.</summary>
+    private Task<IReadOnlyDictionary<string, long>> RejectedSecretsAsync(CancellationToken cancellation) => AwsFailures.Explain(
+        "The last roll could not be read", "ssm:GetParameter", async () =>
+    {
+        if ((await Store.ReadRecordAsync(cancellation)).History.RejectedSecrets is { } recorded) return recorded;
+
+        var roll = await cluster.Site.Store.ReadRecordAsync(cluster.PresentGoal, cancellation);
+        var slot = roll?.Previous.FirstOrDefault(previous => previous?.Found is not null);
+        if (slot is null) return new Dictionary<string, long>();
+
+        var both = await _revisions.ReadAsync([new("good", slot.TaskDefinition), new("bad", slot.Found!)], cancellation);
+        var added = both.Count < 2 ? [] : both["bad"].Secrets.ExceptBy(both["good"].Secrets.Keys, secret => secret.Key);
+        return added.ToDictionary();
+    });
+}

@@ -1,0 +1,52 @@
+using Quorum.Foundation;
+using Quorum.Rollout;
+
+namespace Quorum.Roll.Points;
+
+/// <summary>A roll writes its record before it touches a slot. This store saves the rollback point just before that.</summary>
+/// <param name="isOfADeployment">Only a deployment moves the point.</param>
+internal sealed class PointKeepingStore(IRollStore store, RollbackPoints points, bool isOfADeployment) : IRollStore
+{
+    private bool _hasKeptLastRoll;
+    private string? _movedFor;
+
+    public async ValueTask WriteRecordAsync(Goal goal, RollRecord record, CancellationToken cancellation)
+    {
+        try
+        {
+            await KeepPointAsync(goal, record, cancellation);
+        }
+        catch (StageException failure) when (failure.InnerException is TransientPortException transient)
+        {
+            // The roll retries its own calls, so it retries these too.
+            throw new TransientPortException(transient.Message, transient);
+        }
+
+        await store.WriteRecordAsync(goal, record, cancellation);
+    }
+
+    public ValueTask<RollRecord?> ReadRecordAsync(Goal goal, CancellationToken cancellation) => store.ReadRecordAsync(goal, cancellation);
+
+    public ValueTask<LockAnswer> AcquireAsync(LockOwner owner, DateTimeOffset now, TimeSpan expiry, CancellationToken cancellation) =>
+        store.AcquireAsync(owner, now, expiry, cancellation);
+
+    public ValueTask<LockAnswer> HeartbeatAsync(LockOwner owner, DateTimeOffset now, CancellationToken cancellation) =>
+        store.HeartbeatAsync(owner, now, cancellation);
+
+    public ValueTask ReleaseAsync(LockOwner owner, CancellationToken cancellation) => store.ReleaseAsync(owner, cancellation);
+
+    public ValueTask<string?> ReadBootstrappedAsync(CancellationToken cancellation) => store.ReadBootstrappedAsync(cancellation);
+
+    public ValueTask WriteBootstrappedAsync(string clusterUuid, CancellationToken cancellation) =>
+        store.WriteBootstrappedAsync(clusterUuid, cancellation);
+
+    private async Task KeepPointAsync(Goal goal, RollRecord record, CancellationToken cancellation)
+    {
+        if (!_hasKeptLastRoll) await points.KeepLastRollAsync(cancellation);
+        _hasKeptLastRoll = true;
+        if (!isOfADeployment || record.TouchedSlots.IsEmpty || record.RollId == _movedFor) return;
+
+        await points.MoveAsync(goal, record, cancellation);
+        _movedFor = record.RollId;
+    }
+}

@@ -1,0 +1,51 @@
+using Quorum.Aws;
+using Quorum.Clients.Aws;
+using Quorum.Cluster.Slots;
+using Quorum.Pipeline;
+using Quorum.Rollout;
+
+namespace Quorum.Roll.Points;
+
+/// <summary>Reads and registers the slots' task definition revisions.</summary>
+internal sealed class RevisionStore(ProvisionedCluster cluster)
+{
+    private const string Unread = "The task definitions could not be read";
+
+    private readonly EcsClusterReader _reader = cluster.Context.EcsCluster;
+
+    public static Dictionary<string, string> TargetsOf(Goal goal) =>
+        goal.Slots.Where(slot => slot.Target is not null).ToDictionary(slot => slot.Name, slot => slot.Target!);
+
+    /// <summary>Returns the revision of each slot's service.</summary>
+    public Task<Dictionary<string, Revision>> PresentAsync(CancellationToken cancellation) => AwsFailures.Explain(
+        Unread, "ecs:Describe*", async () => await ReadAsync(await cluster.Site.CurrentAsync(cancellation), cancellation));
+
+    /// <summary>Reads a revision for each slot. One that was deleted is left out.</summary>
+    public Task<Dictionary<string, Revision>> ReadAsync(IEnumerable<KeyValuePair<string, string>> arns, CancellationToken cancellation) =>
+        AwsFailures.Explain(Unread, "ecs:DescribeTaskDefinition", async () =>
+    {
+        var read = await SideBySide.ReadAsync(
+            arns, async slot => (Slot: slot.Key, Found: await _reader.DefinitionAsync(slot.Value, cancellation)), cancellation);
+        var ours = read.Where(each => TaskDefinitionSpec.ContainerOf(each.Found) is not null);
+        return ours.ToDictionary(each => each.Slot, each => new Revision(each.Found!));
+    });
+
+    /// <summary>Returns the goal with these revisions as its targets.</summary>
+    /// <param name="register">False writes nothing, and gives a slot that needs a new revision a placeholder.</param>
+    public Task<Goal> GoalAsync(Goal goal, IReadOnlyDictionary<string, Revision> targets, bool register, CancellationToken cancellation) =>
+        AwsFailures.Explain("The task definitions could not be registered", "ecs:*TaskDefinition, iam:PassRole", async () =>
+    {
+        var definitions = new TaskDefinitions(cluster.Context.Aws.Ecs, _reader);
+        var slots = new List<RollSlot>();
+        foreach (var slot in goal.Slots)
+        {
+            var target = targets.GetValueOrDefault(slot.Name);
+            var arn = target is null
+                ? slot.Target
+                : await definitions.EnsureAsync(target.Definition, goal.ClusterName, slot.Name, register, cancellation);
+            slots.Add(slot with { Target = arn, Version = target?.Version ?? slot.Version });
+        }
+
+        return new Goal(goal.ClusterName, slots);
+    });
+}

@@ -1,0 +1,109 @@
+using Quorum.Clients.Changes;
+using Quorum.Cluster.Deployments;
+using Quorum.History;
+using Quorum.LocalCloud.Ssm;
+using Quorum.Pipeline;
+using Quorum.Testing.Machine;
+
+namespace Quorum.Stories.Histories;
+
+/// <summary>The record of the deployments, and the target that shows it.</summary>
+public sealed class HistoryTests : Story
+{
+    internal override Shape Shape => Crew.Start;
+
+    private Crew Crew => new(Lab);
+
+    private ParameterStore Parameters => Lab.World.Get<ParameterStore>();
+
+    [Fact]
+    public async Task Change_InThePlanTheReportAndTheHistory_HasTheSameWords()
+    {
+        const string change = "SlotInstanceType m6i.large → r6i.xlarge";
+        var commit = await Crew.PushAsync(() => Lab.Set("SlotInstanceType", "r6i.xlarge"));
+
+        Assert.Contains(change, (await Lab.RunAsAsync("nightly", "Plan")).Output);
+        Assert.True((await Lab.RunAsAsync("deploy", "Deploy")).Succeeded, Lab.Printed);
+        Assert.Contains(Lab.LastReport().Stages.SelectMany(stage => stage.Facts), fact => fact.Value.Contains(change));
+        Lab.BreakConfiguration();
+        await Lab.RunAsync("Deploy");
+        var history = (await Lab.RunAsAsync("nightly", "History")).Output;
+
+        Assert.Matches($@"(?m)^5 .* {commit[..8]} with edits  failed, and its slots were rolled back\s+no.such.setting \(added\)", history);
+        Assert.Matches($@"(?m)^4 +\d+-.* UTC  {Environment.UserName}  {commit[..8]}  completed\s+{change}", history);
+    }
+
+    [Fact]
+    public async Task Deploy_WithoutAChange_WritesNoRecord()
+    {
+        var runner = new Runner();
+
+        await runner.RunAsync(() => Lab.MustAsync("Deploy"));
+
+        Assert.NotEmpty(runner.Writes);
+        Assert.DoesNotContain(runner.Writes, write => write.Name.Contains(RecordName.History) || write.Name.Contains(RecordName.Deployed));
+    }
+
+    [Theory]
+    [InlineData(RecordName.History)]
+    [InlineData(RecordName.Deployed)]
+    public async Task Record_ThatIsDamaged_IsNamedAndStillProtectsAHotfix(string record)
+    {
+        Lab.Git("switch", "--create", "hotfix");
+        Lab.ConfigureRecovery("70mb");
+        Lab.Commit("Fix it");
+        await Lab.MustAsync("Deploy");
+        foreach (var parameter in Parameters.All.Where(each => $"{each.Name}/".Contains($"{record}/")).ToList())
+            Lab.World.Do(() => Parameters.Put(parameter with { Kept = parameter.Kept[1..] }));
+
+        await Crew.PushAsync();
+        Assert.Contains("undo a deployed change: indices.recovery", (await Crew.InTheJobAsync("Deploy")).Output);
+
+        Crew.SwitchTo("hotfix");
+        foreach (var command in (string[])["History", "Plan", "Rollback --dry-run", "Deploy"])
+            Assert.Matches($@"{record}\S* in SSM is damaged", (await Lab.RunAsync(command)).Output);
+
+        Assert.Contains("the first deployment on record", (await Lab.MustAsync("History")).Output);
+    }
+
+    [Fact]
+    public async Task Record_OfSixtySlotsAndAThousandFiles_KeepsTwentyDeploymentsAndSurvivesAKillAtEachWrite()
+    {
+        foreach (var number in Enumerable.Range(1, 1000)) WriteList(number, "first");
+        Lab.Set("SlotsPerZone", "20");
+        foreach (var number in Enumerable.Range(1, 21)) await RecordAsync(number);
+        var whole = new Runner();
+        await whole.RunAsync(() => RecordAsync(22));
+        var before = await Lab.MustAsync("History");
+
+        foreach (var write in Enumerable.Range(0, whole.Writes.Count - 1))
+        {
+            await new Runner(diesAt: write, isWritten: true).RunAsync(() => RecordAsync(23));
+            Assert.Equal(before, await Lab.MustAsync("History"));
+        }
+
+        using var context = new StageContext(Lab.Settings, Lab.Clock);
+        var (deployed, history) = await context.Deployed.ReadRecordAsync(Lab.Cancellation);
+        Assert.InRange(deployed.History!.Chunks, 2, 10);
+        Assert.Equal(Enumerable.Range(6, 20), history.Deployments.Select(entry => entry.Number));
+        Assert.Equal(60, history.RollbackPoint!.Revisions.Count);
+        Assert.Equal(1000, history.ManifestOf(deployed.Nodes)!.ToStored().Keys.Count(item => item.Contains("/lists/")));
+    }
+
+    private void WriteList(int number, string word) =>
+        Lab.Copy.Write($"images/elasticsearch/config/lists/synonyms-of-shop-{number}.txt", $"{word}, word{number}");
+
+    /// <summary>Records a deployment that changes one file, without the roll of so many slots.</summary>
+    private async Task RecordAsync(int number)
+    {
+        WriteList(number, "second");
+        using var context = new StageContext(Lab.Settings, Lab.Clock);
+        var (infra, nodes) = (context.Settings.Infra, context.Wanted.Nodes);
+        var revisions = infra.Slots.ToDictionary(slot => slot.Name, slot => infra.Arn("ecs", $"task-definition/{slot.Name}:{number}"));
+        await context.Deployed.ChangeAsync(
+            now => (now with { History = now.History with { RollbackPoint = new($"{number}", revisions) } })
+                .Replacing(now.Deployed.Nodes, nodes)
+                .WithNodes(new($"{number}") { Manifest = nodes.Id }, keepsRollback: false),
+            Lab.Cancellation);
+    }
+}

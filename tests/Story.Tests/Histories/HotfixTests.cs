@@ -1,0 +1,111 @@
+namespace Quorum.Stories.Histories;
+
+/// <summary>A push undoes no setting or file that its history never had.</summary>
+public sealed class HotfixTests : Story
+{
+    private const string Queue = "thread_pool.write.queue_size", Type = "SlotInstanceType r6i.xlarge → m6i.large";
+
+    internal override Shape Shape => Crew.Start;
+
+    private Crew Crew => new(Lab);
+
+    [Fact]
+    public async Task Push_AfterAHotfix_IsRefusedForEachChangeUntilItIsConfirmed()
+    {
+        await DeployAHotfixAsync(() =>
+        {
+            Lab.Set("SlotInstanceType", "r6i.xlarge");
+            LengthenTheQueue();
+            Lab.Copy.Write("images/elasticsearch/config/words.txt", "novel, book");
+            Lab.Copy.Write("cluster/ingest/tidy.json", """{"description":"tidies","processors":[]}""");
+            Lab.Copy.Write("infra/Queue.cs", "class Queue;");
+        });
+        var tasks = await Lab.TasksAsync();
+        await Crew.PushAsync(() => Lab.ConfigureRecovery("70mb"));
+
+        foreach (var command in (string[])["Deploy", "Deploy --dry-run", "Plan"])
+        {
+            var refused = await Crew.InTheJobAsync(command);
+
+            Assert.False(refused.Succeeded, refused.Output);
+            var listed = refused.Output.Split("a deployment would:")[^1];
+            Assert.All([Type, Queue, "config/words.txt", "pipeline tidy", "infra/Queue.cs"], name => Assert.Contains(name, listed));
+            Assert.DoesNotContain("indices.recovery", listed);
+        }
+
+        Assert.Equal(tasks, await Lab.TasksAsync());
+        Assert.True((await Crew.InTheJobAsync($"Deploy --confirm {Lab.ClusterName}")).Succeeded, Lab.Printed);
+    }
+
+    [Fact]
+    public async Task Push_AfterTheHotfixWasSquashed_MayChangeItsSetting()
+    {
+        await DeployAHotfixAsync(LengthenTheQueue);
+        await Crew.PushAsync(LengthenTheQueue);
+        Crew.Delete("hotfix");
+        await Crew.PushAsync(() => Lab.Unconfigure(Queue));
+
+        Assert.True((await Crew.InTheJobAsync("Deploy")).Succeeded, Lab.Printed);
+    }
+
+    [Fact]
+    public async Task Push_ThatIsRefused_StillRenewsCertificatesAndAppliesItsOwnLogins()
+    {
+        await DeployAHotfixAsync(() =>
+        {
+            LengthenTheQueue();
+            Lab.Copy.Write(Crew.Users, """{"bob":{"read":["*"]},"oncall":{"read":["*"]}}""");
+        });
+        var digest = Lab.Slot(await Lab.StatusAsync(), "es-a1").Digest;
+        await Lab.PassAsync(TimeSpan.FromDays(300));
+        await Crew.PushAsync(() => Lab.Copy.Write(Crew.Users, """{"ada":{"read":["shop-*"]}}"""));
+
+        var refused = await Crew.InTheJobAsync("Deploy");
+        await Lab.PassAsync(TimeSpan.FromDays(100));
+
+        Assert.False(refused.Succeeded);
+        Assert.Contains("the nodes' certificates now last until", refused.Output);
+        Assert.DoesNotContain("before it changed the cluster", refused.Output);
+        Assert.Matches($"(?s){Queue}.*oncall|oncall.*{Queue}", (await Crew.InTheJobAsync("Deploy")).Output);
+        foreach (var name in (string[])["ada", "bob", "oncall"]) Assert.Equal(name != "bob", await Crew.CanLogInAsync(name));
+        Assert.All(Lab.Slots(await Lab.StatusAsync()), slot => Assert.Equal(digest, slot.Digest));
+    }
+
+    [Fact]
+    public async Task Push_AfterAHotfixThatUpgraded_StillAppliesItsOwnLogins()
+    {
+        await DeployAHotfixAsync(() => Lab.Set("ElasticsearchVersion", "8.17.3"));
+        await Crew.PushAsync(() => Crew.RemoveUser("bob"));
+
+        Assert.Contains("ElasticsearchVersion 8.17.3 → 8.17.2", (await Crew.InTheJobAsync("Deploy")).Output);
+        Assert.False(await Crew.CanLogInAsync("bob"));
+    }
+
+    [Fact]
+    public async Task OlderCommit_OnlyIfAPersonChoseIt_UndoesNewerSettingsAndNamesThem()
+    {
+        const string preview = "Deploy --dry-run", bot = "github-actions[bot]", given = """{"commit":"89abcdef"}""";
+        var older = Crew.Head;
+        await Crew.PushAsync(LengthenTheQueue);
+        await Lab.MustAsync("Deploy");
+        Lab.SwitchTo(older);
+
+        Assert.False((await Lab.RunInJobAsync(preview)).Succeeded);
+        Assert.False((await Lab.RunInJobAsync(preview, """{"only":"both"}""")).Succeeded);
+        Assert.False((await Lab.RunInJobAsync(preview, given, bot)).Succeeded);
+        Assert.True((await Lab.RunInJobAsync(preview, given)).Succeeded);
+        Assert.True((await Lab.RunInJobAsync(preview, """{"commit":"89abcdef","chosen-by-person":"true"}""", bot)).Succeeded);
+        Assert.Contains($"{Queue} (removed)", (await Lab.MustAsync("Deploy")).Output);
+        Assert.True((await Crew.InTheJobAsync("Deploy")).Succeeded);
+    }
+
+    private void LengthenTheQueue() => Lab.Configure($"{Queue}: 20000");
+
+    private async Task DeployAHotfixAsync(Action fix)
+    {
+        Lab.Git("switch", "--create", "hotfix");
+        fix();
+        Lab.Commit("Fix it");
+        await Lab.MustAsync("Deploy");
+    }
+}

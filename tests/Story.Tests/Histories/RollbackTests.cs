@@ -1,0 +1,259 @@
+using Quorum.LocalCloud.Ssm;
+
+namespace Quorum.Stories.Histories;
+
+/// <summary>What a rollback takes back, and for how long it stays in effect.</summary>
+public sealed class RollbackTests : Story
+{
+    private const string Recovery = "indices.recovery.max_bytes_per_sec", Queue = "thread_pool.write.queue_size";
+    private const string Secret = "xpack.notification.slack.account.ops.secure_url";
+
+    internal override Shape Shape => Crew.Start;
+
+    private Crew Crew => new(Lab);
+
+    [Fact]
+    public async Task Comment_AfterARollback_LeavesTheNodesAlone()
+    {
+        await DeployAsync(Break);
+        await Lab.MustAsync("Rollback");
+        var tasks = await Lab.TasksAsync();
+
+        var output = await DeployAsync(AddComments);
+
+        Assert.Equal(tasks, await Lab.TasksAsync());
+        Assert.Matches($"warning: the nodes were rolled back.*{Recovery}", output);
+    }
+
+    [Fact]
+    public async Task NewChange_BesideAllRejectedOnes_IsRefusedUntilItIsAllowed()
+    {
+        await DeployAsync(Break);
+        await Lab.MustAsync("Rollback");
+        var tasks = await Lab.TasksAsync();
+        await Crew.PushAsync((Action)LengthenTheQueue + (() => Crew.RemoveUser("bob")));
+
+        foreach (var command in (string[])["Plan", "Deploy --dry-run", "Deploy"])
+        {
+            var refused = await Crew.InTheJobAsync(command);
+
+            Assert.False(refused.Succeeded, refused.Output);
+            Assert.Matches($"(?s)rejected: {Recovery}.*new: {Queue}.*--allow rolled-back", refused.Output);
+        }
+
+        Assert.Equal(tasks, await Lab.TasksAsync());
+        Assert.False(await Crew.CanLogInAsync("bob"));
+        Assert.Matches($"warning: .*brings back.*{Recovery}", (await Lab.MustAsync("Deploy --allow rolled-back")).Output);
+    }
+
+    [Fact]
+    public async Task Revert_OfOneRejectedChange_EndsTheRollbackAndWarnsOfTheOther()
+    {
+        await DeployAsync((Action)Break + LengthenTheQueue);
+        await Lab.MustAsync("Rollback");
+
+        var output = await DeployAsync(() => Lab.Unconfigure(Recovery));
+
+        Assert.Matches($"warning: .*brings back.*{Queue}", output);
+        Assert.DoesNotContain("rolled back from", (await Lab.MustAsync("Status")).Output);
+    }
+
+    [Fact]
+    public async Task Hotfix_FromBeforeTheRejectedCommit_DoesNotEndTheRollback()
+    {
+        var good = Crew.Head;
+        await DeployAsync(Break);
+        await Lab.MustAsync("Rollback");
+        Lab.Git("switch", "--create", "hotfix", good);
+        LengthenTheQueue();
+        Lab.Commit("Fix it");
+        await Lab.MustAsync("Deploy");
+        var tasks = await Lab.TasksAsync();
+
+        await DeployAsync(LengthenTheQueue);
+
+        Assert.Equal(tasks, await Lab.TasksAsync());
+    }
+
+    [Theory]
+    [InlineData("Restart --slot-to-restart es-b1", 0)]
+    [InlineData("RefreshInstances --slot-to-refresh es-b1", 0)]
+    [InlineData("Deploy", 300)]
+    [InlineData("Deploy --slots-per-zone 2", 0)]
+    public async Task Rollback_AfterAnotherRoll_TakesTheDeploymentBackAndNoMore(string command, int days)
+    {
+        await DeployAsync(LengthenTheQueue);
+        var good = await DigestAsync();
+        await DeployAsync(Break);
+        await Lab.PassAsync(TimeSpan.FromDays(days));
+        await Lab.MustAsync(command);
+
+        await Lab.MustAsync("Rollback");
+        await Lab.MustAsync("Restart --slot-to-restart es-a1");
+        var tasks = await Lab.TasksAsync();
+        await Lab.MustAsync("Rollback");
+
+        Assert.Equal(good, await DigestAsync());
+        Assert.Equal(tasks, await Lab.TasksAsync());
+    }
+
+    [Fact]
+    public async Task Rollback_AfterAMoveToSmallerInstances_FitsTheirMemory()
+    {
+        await DeployAsync(() => Lab.Set("SlotInstanceType", "r6i.xlarge"));
+        var good = await DigestAsync();
+        await DeployAsync(Break);
+        await DeployAsync(() => Lab.Set("SlotInstanceType", "m6i.large"));
+
+        await Lab.MustAsync("Rollback");
+
+        Assert.Equal(good, await DigestAsync());
+    }
+
+    [Fact]
+    public async Task Rollback_OfAWrongSecret_RestartsNothingAndPrintsHowToCopyTheFormerValue()
+    {
+        await StoreAsync("the-right-value");
+        await Lab.MustAsync("Deploy");
+        await StoreAsync("the-wrong-value");
+        await Lab.MustAsync("Deploy");
+        var tasks = await Lab.TasksAsync();
+
+        var rollback = await Lab.MustAsync("Rollback");
+
+        Assert.Equal(tasks, await Lab.TasksAsync());
+        Assert.Equal("the-wrong-value", Value());
+        foreach (var command in PrintedAdvice.First(rollback.Output)!.Commands) await Lab.MustAsync(command);
+        Assert.Equal("the-right-value", Value());
+        Assert.Empty(tasks.Intersect(await Lab.TasksAsync()));
+        Assert.Contains("has no version 9", (await Lab.RunAsync($"Keystore --keystore-setting {Secret} --keystore-version 9")).Output);
+        Assert.Contains($"{Secret} version 1 → 2", (await Lab.MustAsync("History")).Output);
+        Assert.DoesNotMatch("the-(right|wrong)-value", Lab.Printed);
+
+        string? Value() => Lab.World.Get<ParameterStore>().Value($"{Lab.Settings.ParameterPath}/keystore/{Secret}");
+    }
+
+    [Fact]
+    public async Task Secret_StoredAfterARollback_ReachesTheNodes()
+    {
+        var good = await DigestAsync();
+        await DeployAsync(Break);
+        await Lab.MustAsync("Rollback");
+        await StoreAsync("a-new-value");
+
+        var plan = await Lab.MustAsync("Plan");
+        await Lab.MustAsync("Deploy");
+
+        Assert.True(await HasTheSecretAsync());
+        Assert.Contains($"restart es-a1, es-b1, es-c1: for the changed keystore: {Secret}", plan.Output);
+        Assert.Equal(good, await DigestAsync());
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Secret_ThatTheRejectedDeploymentAdded_StaysOffTheNodesUntilItIsStoredAgain(bool changesTheImage)
+    {
+        var good = await DigestAsync();
+        await StoreAsync("the-wrong-value");
+        await DeployAsync(changesTheImage ? Break : null);
+
+        await Lab.MustAsync("Rollback");
+        await DeployAsync();
+        Assert.False(await HasTheSecretAsync());
+        await Lab.MustAsync("RotateSecrets");
+        Assert.False(await HasTheSecretAsync());
+
+        await StoreAsync("the-right-value");
+        await DeployAsync();
+        Assert.True(await HasTheSecretAsync());
+        Assert.Equal(good, await DigestAsync());
+    }
+
+    /// <summary>The other hashes stand for a newer Quorum, which builds another image from the same files.</summary>
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Rollback_OfTheLastRelease_OutlastsTheUpdate(bool hasCommits)
+    {
+        await StoreAsync("the-wrong-value");
+        await DeployAsync(Break);
+        await Lab.MustAsync("Rollback");
+        Crew.RecordAsTheLastRelease();
+        Crew.Rewrite(text => text.Replace("\"content\":\"", "\"content\":\"0"));
+        if (!hasCommits) Crew.Rewrite(text => text.Replace("\"from\"", "\"unknown\""));
+        var tasks = await Lab.TasksAsync();
+
+        await DeployAsync(AddComments);
+        Assert.Equal(tasks, await Lab.TasksAsync());
+
+        var corrected = await DeployAsync(() => Lab.ConfigureRecovery("60mb"));
+        Assert.Equal(hasCommits, !corrected.Contains("--allow rolled-back"));
+        Assert.Equal(hasCommits, !tasks.SequenceEqual(await Lab.TasksAsync()));
+    }
+
+    [Fact]
+    public async Task Rollback_AfterAFixThatNoRuleLetThrough_TakesBackWhatTheNodesRun()
+    {
+        var good = await DigestAsync();
+        await DeployAsync(Break);
+        await Lab.FillAsync("single", documents: 1, replicas: 0);
+        await Crew.PushAsync(LengthenTheQueue);
+        Assert.False((await Lab.RunAsync("Deploy")).Succeeded);
+        await Lab.SendAsync("DELETE", "/single");
+
+        await Lab.MustAsync("Rollback");
+
+        Assert.Equal(good, await DigestAsync());
+    }
+
+    [Fact]
+    public async Task Rollback_OfADeploymentBeforeARotation_IsRefusedAndOfOneAfterItIsNot()
+    {
+        await DeployAsync(LengthenTheQueue);
+        var good = await DigestAsync();
+        await Lab.MustAsync("RotateSecrets --clients-restarted");
+        await Lab.RunAsync("RotateSecrets --clients-restarted");
+
+        var refused = await Lab.RunAsync("Rollback");
+        await DeployAsync(Break);
+        await Lab.MustAsync("Rollback");
+
+        Assert.Contains("ran with certificates that have been rotated since (/tls/1/es-", refused.Output);
+        Assert.Contains("deploy the version or configuration that you want back", refused.Output);
+        Assert.Equal(good, await DigestAsync());
+    }
+
+    private void Break() => Lab.ConfigureRecovery("70mb");
+
+    private void LengthenTheQueue() => Lab.Configure($"{Queue}: 20000");
+
+    private void AddComments()
+    {
+        foreach (var file in (string[])["config/jvm.options.d/quorum.options", "config/elasticsearch.yml", "Dockerfile", "plugins.txt"])
+            File.AppendAllText(Lab.At($"images/elasticsearch/{file}"), "\n# Ask the search team first.\n");
+    }
+
+    private async Task<string> DeployAsync(Action? edit = null)
+    {
+        await Crew.PushAsync(edit);
+        var run = await Crew.InTheJobAsync("Deploy");
+        Assert.True(run.Succeeded, run.Output);
+        return run.Output;
+    }
+
+    private Task<LabRun> StoreAsync(string value)
+    {
+        Lab.Copy.Write(".nuke/temp/secret.txt", value);
+        return Lab.MustAsync($"Keystore --keystore-setting {Secret} --keystore-file .nuke/temp/secret.txt");
+    }
+
+    private Task<bool> HasTheSecretAsync() => Lab.OnClusterAsync(async (context, cluster) =>
+    {
+        var revisions = await cluster.Site.CurrentAsync(Lab.Cancellation);
+        var revision = await context.EcsCluster.DefinitionAsync(revisions["es-c1"], Lab.Cancellation);
+        return revision!.ContainerDefinitions[0].Secrets.Exists(secret => secret.Name.EndsWith(Secret, StringComparison.Ordinal));
+    });
+
+    private async Task<string> DigestAsync() => Lab.Slots(await Lab.StatusAsync()).Select(slot => slot.Digest).Distinct().Single();
+}
