@@ -23,6 +23,12 @@ commit=$(input commit)
 start=(workflow run "$workflow" --ref "$GITHUB_REF_NAME" -f "commit=${commit:-$GITHUB_SHA}" -f "only=$only")
 [ "$(input refresh-instances)" != true ] || start+=(-f refresh-instances=true)
 
+# Only a person's choice of a commit may undo newer settings. GitHub would refuse this input if the caller did not have it.
+chosen=$(jq --raw-output '(. // {})["chosen-by-person"]' <<<"${INPUTS:-null}")
+if [[ -n $commit && $chosen != null && ($chosen = true || ${GITHUB_ACTOR:-} != *'[bot]') ]]; then
+  start+=(-f chosen-by-person=true)
+fi
+
 # A run that was started again has not got its options, so the next one does not get them either.
 if [ "${GITHUB_RUN_ATTEMPT:-1}" = 1 ]; then
   for name in options-for confirm allow allow-versions skip-rules clients-restarted; do

@@ -34,6 +34,10 @@ on:
         description: After the deployment, replace instances of an earlier AMI, instance type or user data
         type: boolean
         default: false
+      renew-only:
+        description: Deploy nothing, and only renew the certificates that are due
+        type: boolean
+        default: false
       commit:
         description: An earlier commit of the run's branch to deploy, in the place of the run's own
         type: string
@@ -86,6 +90,9 @@ on:
       go-on:
         description: true when the job's time was over after progress, so that another run would get further
         value: ${{ jobs.deploy.outputs.go-on }}
+      held-back:
+        description: true when the commit was refused because it would undo a hotfix or a rollback
+        value: ${{ jobs.deploy.outputs.held-back }}
 
 permissions: {}
 
@@ -126,10 +133,11 @@ jobs:
       contents: read # to check the code out
       id-token: write # to assume the deploy role by OIDC
     outputs:
-      result: ${{ steps.deploy.outputs.result || steps.unreported.outputs.result }}
+      result: ${{ steps.deploy.outputs.result || steps.renew.outputs.result || steps.unreported.outputs.result }}
       digest: ${{ steps.deploy.outputs.digest }}
       revision: ${{ steps.deploy.outputs.revision }}
       go-on: ${{ steps.deploy.outputs.go-on || steps.refresh.outputs.go-on }}
+      held-back: ${{ steps.deploy.outputs.held-back }}
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -188,7 +196,7 @@ jobs:
           seconds: "21600" # must outlast the job, or the credentials end mid-roll
       # GitHub signals only a step's shell. With exec, the build takes its place, and so learns of a cancel.
       - id: deploy
-        if: vars.DEPLOY_ROLE_ARN != ''
+        if: vars.DEPLOY_ROLE_ARN != '' && !inputs.renew-only
         run: exec "$GITHUB_WORKSPACE"/.quorum/.github/scripts/with-options.sh bash build.sh Deploy --profile "$PROFILE"
         working-directory: ${{ inputs.folder }}
         env:
@@ -200,8 +208,17 @@ jobs:
           DEPLOY_REGION: ${{ vars.AWS_REGION }}
           PULUMI_ACCESS_TOKEN: ${{ secrets.PULUMI_ACCESS_TOKEN }}
           DOCKER_AUTH_CONFIG: ${{ secrets.DOCKER_AUTH_CONFIG }}
+      - id: renew
+        if: vars.DEPLOY_ROLE_ARN != '' && inputs.renew-only
+        run: exec bash build.sh RenewDue --profile "$PROFILE"
+        working-directory: ${{ inputs.folder }}
+        env:
+          PROFILE: ${{ inputs.profile }}
+          DEPLOY_ACCOUNT: ${{ vars.AWS_ACCOUNT_ID }}
+          DEPLOY_REGION: ${{ vars.AWS_REGION }}
+          PULUMI_ACCESS_TOKEN: ${{ secrets.PULUMI_ACCESS_TOKEN }}
       - id: unreported
-        if: cancelled() && vars.DEPLOY_ROLE_ARN != '' && steps.deploy.outputs.result == ''
+        if: cancelled() && vars.DEPLOY_ROLE_ARN != '' && steps.deploy.outputs.result == '' && steps.renew.outputs.result == ''
         run: .quorum/.github/scripts/say-cancelled.sh
         env:
           WHAT: Deployment of ${{ inputs.profile }}

@@ -39,6 +39,10 @@ on:
         description: --clients-restarted, the applications trust the new CA
         type: boolean
         default: false
+      chosen-by-person:
+        description: Leave this off. The job go-on sets it when it continues a run whose commit a person chose
+        type: boolean
+        default: false
 
 permissions: {}
 
@@ -103,6 +107,24 @@ jobs:
       allow-versions: ${{ inputs.allow-versions }}
       skip-rules: ${{ inputs.skip-rules }}
       clients-restarted: ${{ inputs.clients-restarted == true }}
+
+  # Staging has refused to undo a hotfix or a rollback. Production gets nothing of this commit, but its certificates must not expire.
+  renew-production:
+    needs: staging
+    if: ${{ !cancelled() && needs.staging.outputs.held-back == 'true'
+      && (vars.PRODUCTION_BY_HAND != 'true' || github.event_name == 'workflow_dispatch') }}
+    uses: ./.github/workflows/deploy-environment.yml
+    permissions:
+      contents: read # to check the code out
+      id-token: write # to assume the deploy role by OIDC
+    secrets:
+      DOCKER_AUTH_CONFIG: ${{ secrets.DOCKER_AUTH_CONFIG }} # only for a registry mirror with a login
+      PULUMI_ACCESS_TOKEN: ${{ secrets.PULUMI_ACCESS_TOKEN }} # only where Pulumi's own service keeps the state
+    with:
+      environment: production
+      profile: prod
+      only: ${{ inputs.only || 'both' }}
+      renew-only: true
 
   # A job has under six hours. When a deployment has stopped for that after progress, this starts the workflow again.
   go-on:

@@ -8,7 +8,8 @@ namespace Build.Tests.Workflows;
 internal sealed record PlayedJob(string Name, string Result, string Runner, IReadOnlyList<PlayedStep> Steps, string Summary = "")
 {
     /// <summary>A plain push leaves no environment out, ends in time, and does not wait for macOS and Windows.</summary>
-    public bool IsOfAPlainPush => Name is not ("go-on" or "test / desks") && !Name.EndsWith(" / left-out", StringComparison.Ordinal);
+    public bool IsOfAPlainPush =>
+        Name is not ("go-on" or "renew-production" or "test / desks") && !Name.EndsWith(" / left-out", StringComparison.Ordinal);
 
     public void AssertEndedWell() =>
         Assert.True(Result == (IsOfAPlainPush ? "success" : "skipped"), $"{Name}: {Result}\n{string.Join('\n', Steps)}");

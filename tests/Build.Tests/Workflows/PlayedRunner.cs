@@ -129,6 +129,7 @@ internal sealed partial class PlayedRunner(
             'Deploy --profile '*--dry-run) ;;
             'Deploy --profile '*) touch "{{outside}}/stack-$3" ;;
             esac
+            [ ! -f "{{outside}}/held-back-$3" ] || echo held-back=true >>"$GITHUB_OUTPUT"
             if [ "$1" = Smoke ]; then
               [ -f "{{outside}}/due-$3" ] && due=true
               echo "deploy-due=${due:-false}" >>"${GITHUB_OUTPUT:-/dev/null}"

@@ -61,6 +61,26 @@ public sealed class PlayedWorkflowTests : IAsyncLifetime
                 _repository.Calls.Where(line => line.StartsWith("Deploy", StringComparison.Ordinal)).Select(line => line.Split(' ')[2])));
     }
 
+    [Theory]
+    [InlineData(true, "", null, true)]
+    [InlineData(false, "", null, false)]
+    [InlineData(true, "true", null, false)]
+    [InlineData(true, "true", "both", true)]
+    [InlineData(true, "", "staging", false)]
+    public async Task Production_AfterStagingHasFailed_OnlyRenewsBehindItsGates(bool isHeldBack, string byHand, string? only, bool renews)
+    {
+        SetUp("staging", "production");
+        _repository.Set("", "PRODUCTION_BY_HAND", byHand);
+        _repository.Failing.Add("Deploy --profile staging");
+        if (only is not null) _repository.EventName = "workflow_dispatch";
+        if (isHeldBack) await File.WriteAllTextAsync(Path.Combine(_repository.Outside, "held-back-staging"), "");
+
+        await _repository.PlayAsync("deploy.yml", only is null ? null : new() { ["only"] = only });
+
+        var calls = _repository.Calls.Where(call => call.Contains("as=arn:aws:iam::123456789012:role/production-deploy"));
+        Assert.Equal(renews ? ["RenewDue --profile prod"] : [], calls.Select(call => call.Split(" as=")[0]));
+    }
+
     /// <summary>One line, and no failure: the next environment may be set up.</summary>
     [Theory]
     [InlineData(

@@ -8,7 +8,7 @@ public sealed partial class WorkflowTests
 {
     private const int LeastCooldownDays = 3;
 
-    private static readonly string[] Rolling = ["Deploy", "RefreshInstances", "RollService", "Rollback", "RotateSecrets"];
+    private static readonly string[] Rolling = ["Deploy", "RefreshInstances", "RenewDue", "RollService", "Rollback", "RotateSecrets"];
 
     private static readonly string[] Read = ["contents: read"], Role = ["contents: read", "id-token: write"];
 
@@ -22,6 +22,7 @@ public sealed partial class WorkflowTests
         ["deploy.yml: test"] = Read,
         ["deploy.yml: staging"] = Role,
         ["deploy.yml: production"] = Role,
+        ["deploy.yml: renew-production"] = Role,
         ["deploy-environment.yml: deploy"] = Role,
         ["nightly.yml: nightly"] = [.. Role, "issues: write"],
         ["check-clusters.yml: smoke"] = Role,
