@@ -79,15 +79,29 @@ internal sealed class Revision(TaskDefinition definition)
         return copy;
     }
 
+    public Revision WithLabel(string name, string value)
+    {
+        var copy = Copy();
+        copy.Container.DockerLabels = new(Container.DockerLabels ?? []) { [name] = value };
+        return copy;
+    }
+
+    public Revision WithCertificates(TaskSecrets secrets, string slot) => WithParameters(secrets.For(slot), TaskSecrets.IsOfACertificate);
+
     /// <summary>Replaces the team's secure settings. Quorum's own stay, because they depend on the version of Elasticsearch.</summary>
     public Revision WithSecrets(IEnumerable<KeyValuePair<string, long>> versions, InfraOutputs infra)
     {
         var keystore = new SecureSettings(Fingerprint.Except(Secrets).Concat(versions).ToDictionary());
         var named = new TaskSecrets(infra, Tls: null) { Keystore = keystore }.For(slot: "");
-        var secrets = named.Select(pair => new Secret { Name = pair.Key, ValueFrom = pair.Value });
+        var copy = WithParameters(named, variable => TaskSecrets.SettingIn(variable) is not null);
+        return copy.WithVariable(SecureSettings.Variable, keystore.Fingerprint);
+    }
 
-        var copy = WithVariable(SecureSettings.Variable, keystore.Fingerprint);
-        copy.Container.Secrets = Mixed(Container.Secrets, secrets, secret => TaskSecrets.SettingIn(secret.Name) is not null);
+    private Revision WithParameters(IEnumerable<KeyValuePair<string, string>> parameters, Func<string, bool> isTaken)
+    {
+        var secrets = parameters.Select(pair => new Secret { Name = pair.Key, ValueFrom = pair.Value });
+        var copy = Copy();
+        copy.Container.Secrets = Mixed(Container.Secrets, secrets, secret => isTaken(secret.Name));
         return copy;
     }
 

@@ -2,6 +2,7 @@ using Amazon.ECS;
 using Amazon.ECS.Model;
 using Quorum.Aws;
 using Quorum.Clients.Aws;
+using Quorum.Cluster.Slots;
 using Quorum.Foundation;
 using Quorum.Rollout;
 using Quorum.Secrets;
@@ -55,16 +56,9 @@ public sealed class TaskDefinitions(IAmazonECS ecs, EcsClusterReader cluster)
     {
         var present = await cluster.FreshDefinitionAsync(revision, cancellation)
             ?? throw new StageException($"{revision} does not exist any more", Advice.Status);
-        var copy = CopyOf(present, secrets.Infra.ClusterName, slot);
-
-        var container = TaskDefinitionSpec.ContainerOf(present)!;
-        var certificates = secrets.For(slot)
-            .Where(pair => TaskSecrets.IsOfACertificate(pair.Key))
-            .Select(pair => new Secret { Name = pair.Key, ValueFrom = pair.Value });
-        container.Secrets = [.. container.Secrets.Where(secret => !TaskSecrets.IsOfACertificate(secret.Name)), .. certificates];
-        if (renewal is not null) (container.DockerLabels ??= [])[TaskDefinitionSpec.RenewalLabel] = renewal;
-
-        return await FindAsync(copy, revision, cancellation) ?? await RegisterAsync(copy, cancellation);
+        var renewed = new Revision(present).WithCertificates(secrets, slot);
+        if (renewal is not null) renewed = renewed.WithLabel(TaskDefinitionSpec.RenewalLabel, renewal);
+        return await EnsureAsync(renewed.Definition, secrets.Infra.ClusterName, slot, register: true, cancellation);
     }
 
     /// <summary>Returns a copy of the revision that has the label of this restart.</summary>
@@ -81,8 +75,8 @@ public sealed class TaskDefinitions(IAmazonECS ecs, EcsClusterReader cluster)
         if (isMade && TaskDefinitionContent.RestartOf(newest!) == restart) return newest!.TaskDefinitionArn;
         if (!register) return $"{present.Family}:(a copy)";
 
-        (TaskDefinitionSpec.ContainerOf(present)!.DockerLabels ??= [])[TaskDefinitionSpec.RestartLabel] = restart;
-        return await SendAsync(CopyOf(present, clusterName, slot), cancellation);
+        var labelled = new Revision(present).WithLabel(TaskDefinitionSpec.RestartLabel, restart);
+        return await SendAsync(CopyOf(labelled.Definition, clusterName, slot), cancellation);
     }
 
     /// <summary>All that <see cref="TaskDefinitionSpec"/> sets.</summary>
