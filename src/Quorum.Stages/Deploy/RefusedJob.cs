@@ -13,7 +13,7 @@ internal static class RefusedJob
     /// <summary>Each runs even if the other fails.</summary>
     public static IReadOnlyList<Command> After(Exception failure) =>
         Invocation.Current is { IsJob: true } && HeldBackException.In(failure) is not null
-            ? [new LoginsCommand(), new RenewDueCommand()]
+            ? [new LoginsCommand(), new RenewDueCommand { IsForADeployment = true }]
             : [];
 
     private sealed record LoginsCommand : Command

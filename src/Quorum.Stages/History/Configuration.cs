@@ -27,17 +27,34 @@ internal sealed class Configuration(QuorumSettings settings)
     public Manifest Definitions =>
         field ??= new(Declared.Select(each => (new Item(ItemKind.Definition, $"{each.Id}"), Manifest.HashMark + each.Hash)));
 
-    public Manifest Kibana => field ??= new(settings.Kibana ? FileItems.OfKibana(settings) : []);
+    public Manifest Kibana =>
+        field ??= new(settings.Kibana ? [PinOf(BaseLock.KibanaOf(settings)), .. FileItems.OfKibana(settings)] : []);
+
+    public Manifest Whole => Manifest.Join(Stack, Nodes, Definitions, Kibana);
 
     private List<(Item, string)> Image => field ??= [.. ImageSettings(), .. FileItems.OfNodes(settings)];
 
     /// <summary>A run that skips <c>ProvisionInfra</c> deploys its image to the stack's slots, and not to the declared ones.</summary>
-    public Manifest NodesOn(IEnumerable<PlannedNode> nodes) =>
-        new([.. Image, .. nodes.OrderBy(node => node.Slot, StringComparer.Ordinal).GroupBy(node => node.Group).SelectMany(GroupItems)]);
+    public Manifest NodesOn(IEnumerable<PlannedNode> nodes)
+    {
+        var groups = nodes.OrderBy(node => node.Slot, StringComparer.Ordinal).GroupBy(node => node.Group);
+        return new([.. Image, .. NeedsOfTheStack(), .. groups.SelectMany(GroupItems)]);
+    }
+
+    /// <summary>These parts of the stack work only once the nodes have a port or a folder for them.</summary>
+    private IEnumerable<(Item, string)> NeedsOfTheStack()
+    {
+        if (settings.Infra.LoadBalancer) yield return (new(ItemKind.Shape, "the health check of the load balancer"), Manifest.Hash());
+        if (settings is { Cloud: CloudKind.Local, Infra.BackupBucket: not "" })
+            yield return (new(ItemKind.Shape, "the folder for backups"), Manifest.Hash());
+    }
 
     private IEnumerable<(Item, string)> StackSettings()
     {
         var infra = AmiLock.Pinned(settings);
+
+        // A group may have no key of its own.
+        yield return (new(ItemKind.Setting, nameof(infra.NodeGroups)), TextOf(infra.Groups.Select(each => each.Name)));
         foreach (var key in InfraConfigKeys.All.Where(key => !key.Option.ByPipeline && key.Property.Name != nameof(infra.NodeGroups)))
         {
             // A boot command or the address of a state backend may hold a password.
@@ -57,12 +74,17 @@ internal sealed class Configuration(QuorumSettings settings)
     private IEnumerable<(Item, string)> ImageSettings()
     {
         var version = settings.ElasticsearchVersion;
-        var digest = BaseLock.Read(settings.Root).DigestOf(settings.BaseImage, requirePinned: false);
 
         yield return (new(ItemKind.Setting, nameof(settings.ElasticsearchVersion)), version);
         yield return (new(ItemKind.Setting, nameof(settings.BaseImage)), settings.BaseImage.Replace($":{version}", ":VERSION"));
-        yield return (new(ItemKind.Setting, "the pin of the base image"), Manifest.Hash(digest ?? ""));
+        yield return PinOf(settings);
         yield return (Platform, settings.Platform);
+    }
+
+    private static (Item, string) PinOf(QuorumSettings image)
+    {
+        var digest = BaseLock.Read(image.Root).DigestOf(image.BaseImage, requirePinned: false);
+        return (new(ItemKind.Setting, $"the pinned base image of {image.Product}"), Manifest.Hash(digest ?? ""));
     }
 
     private static IEnumerable<(Item, string)> GroupItems(IGrouping<string, PlannedNode> group)

@@ -101,6 +101,9 @@ public sealed class ReleasedStateTests
         await using var lab = await Lab.OpenAsync(Shape.Empty, Place.Process);
         var build = await OpenAsync(lab, ReleaseOnSpot, "rolled-back.tgz");
         await File.AppendAllTextAsync(lab.ConfigPath, "\nindices.memory.index_buffer_size: 40%\n");
+
+        // The comment changes the image, as a newer entry point would.
+        await File.AppendAllTextAsync(lab.At("images/elasticsearch/Dockerfile"), "# Ask the search team first.\n");
         await build.RunAsync("LocalUp");
         await lab.UntilAsync(Lab.IsWhole);
         var revisions = Lab.Revisions(await lab.TasksAsync());

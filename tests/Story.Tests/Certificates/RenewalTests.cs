@@ -1,4 +1,5 @@
 using Quorum.Cluster.Expiry;
+using Quorum.Rollout;
 using Quorum.Status;
 using static Quorum.Stories.Certificates.ClusterCertificates;
 
@@ -94,6 +95,27 @@ public sealed class RenewalTests : Story
         Assert.Contains("restart the applications", (await Lab.MustAsync("RenewCertificates")).Output);
         await Lab.UntilAsync(Lab.IsWhole);
         await AssertFreshAsync();
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Ci)]
+    public async Task RenewDue_FromAnotherCheckout_BringsTheTeamsNewCertificateAndARollbackKeepsIt()
+    {
+        var ca = new TeamCa(Lab.Clock.Now);
+        await StoreHttpsAsync(Lab, ca, days: 30);
+        Lab.Set("InfraOptions", $"{Roles};httpsCertificate={TeamsParameter}");
+        Lab.ConfigureRecovery("70mb");
+        await Lab.MustAsync("Deploy");
+        Lab.Set("InfraOptions", Roles);
+        Lab.BreakConfiguration();
+        Assert.Matches("RenewDue +Unchanged", await AsAsync("deploy", "RenewDue"));
+
+        await StoreHttpsAsync(Lab, ca, days: 90);
+        Assert.Matches("RenewDue +Changed", await AsAsync("deploy", "RenewDue"));
+        await Lab.PassAsync(40 * Day);
+        Assert.Matches("Rollback +Changed", await AsAsync("deploy", "Rollback"));
+
+        Assert.True((await EndsAsync(Lab, "https.crt")).Min() > Lab.Clock.Now);
     }
 
     [Fact]

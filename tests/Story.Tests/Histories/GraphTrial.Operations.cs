@@ -11,8 +11,9 @@ namespace Quorum.Stories.Histories;
 // The moves that need no commit, and the choice of an edit.
 internal sealed partial class GraphTrial
 {
-    /// <summary>The first three mean another cluster. The trial's own edits cover the other two.</summary>
-    private static readonly string[] NotEdited = ["ClusterName", "DeployRegion", "DeployAccount", "cluster/users", "cluster/ilm"];
+    /// <summary>The first three mean another cluster. The trial's own edits cover the others.</summary>
+    private static readonly string[] NotEdited =
+        ["ClusterName", "DeployRegion", "DeployAccount", "cluster/users", "cluster/ilm", "README.md"];
 
     /// <summary>Picks an edit of any setting or file that a dry run accepts on top of main.</summary>
     private async Task<Edit> AnyEditAsync(string options = "")

@@ -20,8 +20,11 @@ public sealed class HistoryTests : Story
     public async Task Change_InThePlanTheReportAndTheHistory_HasTheSameWords()
     {
         const string change = "SlotInstanceType m6i.large → r6i.xlarge";
+        await Lab.MustAsync("Plan");
+        File.Copy(Lab.At("artifacts/plan.json"), Lab.At(".nuke/temp/earlier.json"));
         var commit = await Crew.PushAsync(() => Lab.Set("SlotInstanceType", "r6i.xlarge"));
 
+        Assert.Contains(change, (await Lab.MustAsync("Plan --since .nuke/temp/earlier.json")).Output);
         Assert.Contains(change, (await Lab.RunAsAsync("nightly", "Plan")).Output);
         Assert.True((await Lab.RunAsAsync("deploy", "Deploy")).Succeeded, Lab.Printed);
         Assert.Contains(Lab.LastReport().Stages.SelectMany(stage => stage.Facts), fact => fact.Value.Contains(change));

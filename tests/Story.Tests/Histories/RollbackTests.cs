@@ -1,4 +1,7 @@
+using Quorum.Infra;
 using Quorum.LocalCloud.Ssm;
+using Quorum.Roll;
+using Quorum.Roll.Points;
 
 namespace Quorum.Stories.Histories;
 
@@ -43,7 +46,35 @@ public sealed class RollbackTests : Story
 
         Assert.Equal(tasks, await Lab.TasksAsync());
         Assert.False(await Crew.CanLogInAsync("bob"));
+
+        await StoreAsync("a-new-value");
+        Assert.False((await Crew.InTheJobAsync("Deploy")).Succeeded);
+        Assert.True(await HasTheSecretAsync());
         Assert.Matches($"warning: .*brings back.*{Recovery}", (await Lab.MustAsync("Deploy --allow rolled-back")).Output);
+    }
+
+    [Fact]
+    public async Task LoadBalancer_WhoseHealthCheckTheRolledBackNodesLack_IsRefused()
+    {
+        await DeployAsync(Break);
+        await Lab.MustAsync("Rollback");
+        Lab.PutOption("loadBalancer", "true");
+
+        Assert.Contains("new: the health check of the load balancer (added)", (await Lab.RunAsync("Deploy")).Output);
+    }
+
+    [Fact]
+    public async Task Rollback_OfAHeap_LimitsTheFormerOneToThePresentInstance()
+    {
+        await DeployAsync(() => Lab.Set("NodeGroups", """{"data":{"InstanceType":"r6i.xlarge","Heap":"12g"}}"""));
+        await DeployAsync(() => Lab.Set("NodeGroups", """{"data":{"InstanceType":"m6i.large","Heap":"1g"}}"""));
+
+        await Lab.MustAsync("Rollback");
+
+        var revisions = await Lab.OnClusterAsync(cluster => new RevisionStore(cluster).PresentAsync(Lab.Cancellation));
+        var heap = $"-Xmx{InstanceTypes.Find("m6i.large")!.MaxHeapMiB}m";
+        Assert.All(revisions.Values, revision => Assert.Contains(heap, TaskDefinitionContent.Of(revision.Definition)));
+        Assert.Matches("RollService +Unchanged", await DeployAsync());
     }
 
     [Fact]

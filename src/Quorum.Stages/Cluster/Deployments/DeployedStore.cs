@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Quorum.Clients.Aws;
 using Quorum.Clients.Changes;
+using Quorum.Clients.Sharing;
 using Quorum.Foundation;
 using Quorum.Infra;
 using Quorum.Running;
@@ -12,7 +13,7 @@ namespace Quorum.Cluster.Deployments;
 /// Keeps <see cref="Deployed"/> and the history for one run. It also keeps the one commit that former releases read and write, so that
 /// their guard still works. Only the holder of the lock writes.
 /// </summary>
-internal sealed class DeployedStore(RecordStore records, QuorumSettings settings, IClock clock)
+internal sealed class DeployedStore(RecordStore records, QuorumSettings settings, IClock clock, Facts facts)
 {
     private const string Unread = "The record of what is deployed could not be read";
 
@@ -37,9 +38,11 @@ internal sealed class DeployedStore(RecordStore records, QuorumSettings settings
     public async Task<DeploymentRecord> ReadRecordAsync(CancellationToken cancellation)
     {
         var record = await WithHistoryAsync(await ReadAsync(cancellation), cancellation);
+        if (record.History.Damage is null) return record;
 
         // Without the lock, another run may have overwritten the chunks since the pointer was read.
-        return record.History.Damage is null ? record : await WithHistoryAsync(await ReadAsync(cancellation), cancellation);
+        facts.Discard();
+        return await WithHistoryAsync(await ReadAsync(cancellation), cancellation);
     }
 
     /// <param name="isDone">False before the update, which may raise a retention and then fail.</param>
@@ -151,10 +154,10 @@ internal sealed class DeployedStore(RecordStore records, QuorumSettings settings
         : new(deployed, await AwsFailures.Explain(Unread, "ssm:GetParameters", () => _history.ReadAsync(deployed.History, cancellation)));
 
     private Task<(Deployed Deployed, string? Commit)> ReadBothAsync(CancellationToken cancellation) => AwsFailures.Explain(
-        Unread, "ssm:GetParameters", async () =>
+        Unread, "ssm:GetParameter", async () =>
     {
-        var both = await records.ReadAllAsync([RecordName.Deployed, RecordName.DeployedCommit], cancellation);
-        var (text, commit) = (both[0], both[1]);
+        var text = await records.ReadAsync(RecordName.Deployed, cancellation);
+        var commit = await records.ReadAsync(RecordName.DeployedCommit, cancellation);
         var own = RecordStore.Parse<Deployed>(text, HistoryStore.Format) ?? new() { IsDamaged = text is not null };
         if (DeployedCommit.Parse(commit) is null || own.Mirrored?.Contains(ShortHash.Of(commit!)) == true) return (own, commit);
 

@@ -16,7 +16,7 @@ internal enum ItemKind
     /// <summary>The heap or the attributes that a group's nodes get from the settings.</summary>
     Task,
 
-    /// <summary>The slots, roles or instance type that a group gets from the settings. No rollback changes them.</summary>
+    /// <summary>What else the nodes get from the settings, such as their number, roles and type. No rollback changes it.</summary>
     Shape,
     Definition,
     Secret,

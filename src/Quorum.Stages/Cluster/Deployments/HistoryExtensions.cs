@@ -9,7 +9,8 @@ internal static class HistoryExtensions
 {
     extension(StageContext context)
     {
-        public DeployedStore Deployed => context.Part(() => new DeployedStore(context.Records, context.Settings, context.Clock));
+        public DeployedStore Deployed =>
+            context.Part(() => new DeployedStore(context.Records, context.Settings, context.Clock, context.Facts));
 
         /// <summary>Reads what is deployed for a command that only looks. It goes on without the record when that cannot be read.</summary>
         public async Task<Deployed> LookAtDeployedAsync(CancellationToken cancellation)

@@ -18,6 +18,9 @@ internal sealed class Manifest(IEnumerable<(Item Item, string Value)> items)
 
     public static string Hash(params IEnumerable<string> lines) => HashMark + ShortHash.Of(lines);
 
+    public static Manifest Join(params Manifest[] parts) =>
+        new(parts.SelectMany(part => part._values).Select(item => (item.Key, item.Value)));
+
     public static Manifest OfSecrets(IEnumerable<KeyValuePair<string, long>> versions) =>
         new(versions.Select(secret => (new Item(ItemKind.Secret, secret.Key), $"{secret.Value}")));
 

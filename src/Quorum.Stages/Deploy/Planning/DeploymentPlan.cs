@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Quorum.Cluster.Deployments;
 using Quorum.Deploy.Planning;
 using Quorum.Foundation;
 
@@ -75,6 +76,10 @@ public sealed record KeptPlan(
     /// <summary>A hash of each slot's task definition.</summary>
     [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal Dictionary<string, string>? Revisions { get; set; }
+
+    /// <summary>The settings and the hashes that the history would keep.</summary>
+    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal SortedDictionary<string, string>? Manifest { get; set; }
 }
 
 [JsonSerializable(typeof(KeptPlan))]

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Quorum.Clients.Aws;
 using Quorum.Clients.Git;
+using Quorum.Cluster.Deployments;
 using Quorum.Cluster.Slots;
 using Quorum.Foundation;
 using Quorum.History;
@@ -79,6 +80,9 @@ internal sealed class PlanComparison(QuorumSettings settings, PlannedCheckout ch
             Refusal = Refusal(stack, final, lackedThePin ? null : missingPin),
             Warnings = lackedThePin ? [$"As before this change, Deploy is refused: {missingPin}"] : [],
             Basis = Basis(),
+            Differences = earlier.Manifest is null
+                ? []
+                : StageException.Few([.. Manifest.FromStored(earlier.Manifest).Describe(Manifest.FromStored(kept.Manifest!))]),
         };
     }
 

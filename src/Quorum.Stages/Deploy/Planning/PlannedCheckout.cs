@@ -3,6 +3,7 @@ using Quorum.Clients.Git;
 using Quorum.Clients.Pricing;
 using Quorum.Declarations.Deploying;
 using Quorum.Foundation;
+using Quorum.History;
 using Quorum.Images;
 using Quorum.Infra;
 using Quorum.Pipeline;
@@ -48,6 +49,7 @@ internal sealed class PlannedCheckout(StageContext context)
             Security = Settings.Security,
             Unpinned = MissingPin is null ? null : Settings.BaseImage,
             Revisions = new SlotRevisions(Settings, infra.Graph, tag).Hashes,
+            Manifest = context.Wanted.Whole.ToStored(),
         };
 
     public async Task<InfraPlan> PricedAsync(InfraPlan infra, string? whyNotAsk, CancellationToken cancellation)

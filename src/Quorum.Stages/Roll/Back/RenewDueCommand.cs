@@ -15,6 +15,9 @@ internal sealed record RenewDueCommand : Command
 {
     public override Effect Effect => Effect.ChangesCluster;
 
+    /// <summary>It runs in the place of a refused deployment, so it also brings the secure settings stored since a rollback.</summary>
+    public bool IsForADeployment { get; init; }
+
     private StageOutcome NothingDue => StageOutcome.Unchanged(Name, "no node's certificate is due");
 
     public override async Task<StageOutcome> RunAsync(CommandRun run)
@@ -26,8 +29,9 @@ internal sealed record RenewDueCommand : Command
         var https = await RenewHttpsAsync(run, cluster);
         var renewed = await renewal.RenewWhatIsDueAsync(run.Settings.ClientsRestarted, run.Cancellation);
         var isDue = !renewed.LacksCaKey && await cluster.Certificates.ReadAsync(run.Cancellation) is { AreNodesDue: true };
-        var rolls = isDue || https == HttpsChange.Switched || run.Work.Resumed is not null;
-        var outcome = renewed.AddTo(rolls ? await RollAsync(run, cluster) : NothingDue);
+        var hasSecrets = IsForADeployment && await HasNewSecretsAsync(cluster, run.Cancellation);
+        var rolls = isDue || hasSecrets || https == HttpsChange.Switched || run.Work.Resumed is not null;
+        var outcome = renewed.AddTo(rolls ? await RollAsync(run, cluster, hasSecrets) : NothingDue);
         if (https != HttpsChange.WaitsForClients) return outcome;
 
         return outcome
@@ -60,15 +64,30 @@ internal sealed record RenewDueCommand : Command
         return change;
     }
 
-    private async Task<StageOutcome> RollAsync(CommandRun run, ProvisionedCluster cluster)
+    private static async Task<bool> HasNewSecretsAsync(ProvisionedCluster cluster, CancellationToken cancellation)
+    {
+        var (deployed, history) = await cluster.Context.Deployed.ReadRecordAsync(cancellation);
+        if (deployed is not { Rejected: not null, IsRollingBack: false }) return false;
+        if (deployed.Tried is not null && history.IsPartlyRolled) return false;
+
+        return (await new RunningRevisions(cluster).ChangedSecretsAsync(cancellation)).Count > 0;
+    }
+
+    private async Task<StageOutcome> RollAsync(CommandRun run, ProvisionedCluster cluster, bool withSecrets)
     {
         await LossAdvice.RequireNoneOfPresentRevisionsAsync(run.Context, run.Cancellation);
         await new ShapeChange(run.Context, cluster).RequireFinishedAsync(run.Cancellation);
 
-        var goal = await new RunningRevisions(cluster).RenewedAsync(run.Cancellation);
-        var roll = new ProvedRoll(run.Context, cluster);
-        var (outcome, rolled) = await roll.RunAsync(Name, goal, RollPolicies.For(run.Settings), run.Progress, run.Cancellation);
+        var running = new RunningRevisions(cluster);
+        var (outcome, rolled) = await (withSecrets ? running.RollAsync(run, Name) : RenewAsync());
         run.Results.Keep(rolled);
         return outcome;
+
+        async Task<StageRun<RolledCluster>> RenewAsync()
+        {
+            var goal = await running.RenewedAsync(run.Cancellation);
+            var roll = new ProvedRoll(run.Context, cluster);
+            return await roll.RunAsync(Name, goal, RollPolicies.For(run.Settings), run.Progress, run.Cancellation);
+        }
     }
 }

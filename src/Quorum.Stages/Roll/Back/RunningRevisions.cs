@@ -5,6 +5,7 @@ using Quorum.History;
 using Quorum.Pipeline;
 using Quorum.Roll.Points;
 using Quorum.Rollout;
+using Quorum.Running;
 
 namespace Quorum.Roll.Back;
 
@@ -14,6 +15,16 @@ internal sealed class RunningRevisions(ProvisionedCluster cluster)
     private readonly RevisionStore _revisions = new(cluster);
 
     private DeployedStore Store => cluster.Context.Deployed;
+
+    /// <summary>While a rollback is in effect, gives the slots today's certificates and secure settings.</summary>
+    public async Task<StageRun<RolledCluster>> RollAsync(CommandRun run, string stage)
+    {
+        var goal = await KeepRollbackAsync(await RenewedAsync(run.Cancellation), run.Cancellation);
+        var roll = new ProvedRoll(run.Context, cluster) { IsOfADeployment = true };
+        var rolled = await roll.RunAsync(stage, goal, RollPolicies.For(run.Settings), run.Progress, run.Cancellation);
+        await new NodeJournal(cluster).FinishAsync(now => now.WithFinishedRoll(), rolled.Value, run.Cancellation);
+        return rolled;
+    }
 
     /// <summary>Returns the goal that gives each slot with a service today's certificates.</summary>
     public async Task<Goal> RenewedAsync(CancellationToken cancellation)

@@ -13,6 +13,8 @@ namespace Quorum.Roll.Back;
 /// </summary>
 internal sealed class StandingRollback(NextDeployment next, ProvisionedCluster cluster)
 {
+    private readonly RunningRevisions _running = new(cluster);
+
     private Deployed Deployed => next.Record.Deployed;
 
     /// <summary>The rollback was interrupted or has halted, so the deployment finishes it.</summary>
@@ -38,7 +40,7 @@ internal sealed class StandingRollback(NextDeployment next, ProvisionedCluster c
         var services = (await cluster.Site.Ecs.ReadAsync(cluster.PresentGoal, run.Cancellation)).Slots;
         if (Refusal(LeavingSlots.AreIn(cluster.Infra) || services.Any(slot => !slot.Exists)) is { } refusal) throw refusal;
 
-        var (outcome, rolled) = await (IsUnfinished ? FinishAsync(run, stage) : RenewAsync(run, stage));
+        var (outcome, rolled) = await (IsUnfinished ? FinishAsync(run, stage) : _running.RollAsync(run, stage));
         return new(outcome.With(StageOutcome.Warning, WarningOf(Deployed with { IsRollingBack = false })), rolled);
     }
 
@@ -55,20 +57,10 @@ internal sealed class StandingRollback(NextDeployment next, ProvisionedCluster c
 
         // A slot that went back in an earlier run still has the certificate and the secure settings of that day.
         var isDue = await cluster.Certificates.ReadAsync(run.Cancellation) is { AreNodesDue: true };
-        var changed = await new RunningRevisions(cluster).ChangedSecretsAsync(run.Cancellation);
+        var changed = await _running.ChangedSecretsAsync(run.Cancellation);
         if (!isDue && changed.Count == 0) return finished;
 
-        var (outcome, rolled) = await RenewAsync(run, stage);
+        var (outcome, rolled) = await _running.RollAsync(run, stage);
         return new(outcome.With("Rollback", finished.Outcome.Summary), rolled);
-    }
-
-    private async Task<StageRun<RolledCluster>> RenewAsync(CommandRun run, string stage)
-    {
-        var running = new RunningRevisions(cluster);
-        var goal = await running.KeepRollbackAsync(await running.RenewedAsync(run.Cancellation), run.Cancellation);
-        var roll = new ProvedRoll(run.Context, cluster) { IsOfADeployment = true };
-        var rolled = await roll.RunAsync(stage, goal, RollPolicies.For(run.Settings), run.Progress, run.Cancellation);
-        await new NodeJournal(cluster).FinishAsync(now => now.WithFinishedRoll(), rolled.Value, run.Cancellation);
-        return rolled;
     }
 }
