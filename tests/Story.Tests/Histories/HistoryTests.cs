@@ -37,12 +37,14 @@ public sealed class HistoryTests : Story
     }
 
     [Fact]
-    public async Task Deploy_WithoutAChange_WritesNoRecord()
+    public async Task Deploy_WithoutAChange_ReadsTheHistoryOnceAndWritesNoRecord()
     {
         var runner = new Runner();
+        var calls = Lab.Conditions.Exchanges = [];
 
         await runner.RunAsync(() => Lab.MustAsync("Deploy"));
 
+        Assert.Single(calls, call => call.Question?.Contains(RecordName.History) == true);
         Assert.NotEmpty(runner.Writes);
         Assert.DoesNotContain(runner.Writes, write => write.Name.Contains(RecordName.History) || write.Name.Contains(RecordName.Deployed));
     }
