@@ -46,7 +46,11 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
         if (earlier.Command == Advice.Rollback.Target)
         {
             var tag = await run.Image.TagAsync(run.Cancellation);
-            if ((await NextDeployment.ReadAsync(run.Context, tag, run.Cancellation)).IsHeld) return Meeting.Resumes;
+            var next = await NextDeployment.ReadAsync(run.Context, tag, run.Cancellation);
+            if (next.IsHeld) return Meeting.Resumes;
+
+            // The rollback was killed before it recorded what it rejects, so only its own next run can finish it.
+            if (next.WouldBeRejected) return Meeting.Waits;
         }
 
         return await base.MeetAsync(run, earlier);

@@ -13,6 +13,11 @@ internal sealed record NextDeployment(
     /// <summary>A rollback keeps the nodes as they are.</summary>
     public bool IsHeld => Rollback is { Holds: true } && !Wanted.Settings.Consent.AllowsThisRun(RollbackVerdict.ConsentName);
 
+    /// <summary>A rollback would reject just what this checkout has, and none has recorded that yet.</summary>
+    public bool WouldBeRejected => Record.Deployed.Rejected?.Content != Content
+        && Record.History.RollbackPoint is { } point
+        && Record.WithRollback(point, new Dictionary<string, long>()).Deployed.Rejected?.Content == Content;
+
     public Advice Overruling =>
         Wanted.Settings.Consent.Allowing([RollbackVerdict.ConsentName], Advice.Deploy with { OfThisCheckout = true });
 

@@ -27,6 +27,8 @@ internal sealed class Revision(TaskDefinition definition)
     /// <summary>The ARN of the parameter with the node's certificate. It is null without TLS.</summary>
     public string? Certificate => Container.Secrets?.Find(secret => secret.Name == TaskSecrets.CertificateVariable)?.ValueFrom;
 
+    public string? Renewal => Container.DockerLabels?.GetValueOrDefault(TaskDefinitionSpec.RenewalLabel);
+
     private ContainerDefinition Container => TaskDefinitionSpec.ContainerOf(definition)!;
 
     private IReadOnlyDictionary<string, long> Fingerprint => SecureSettings.Parse(Variable(SecureSettings.Variable)).Versions;

@@ -30,9 +30,12 @@ internal sealed class RunningRevisions(ProvisionedCluster cluster)
     public async Task<Goal> RenewedAsync(CancellationToken cancellation)
     {
         var lives = await cluster.Certificates.ReadAsync(cancellation);
-        var renewal = lives is { AreNodesDue: true } ? lives.State.Renewal : null;
-        var renewed = lives is null ? [] : await cluster.Site.WithPresentCertificatesAsync(lives.State, cancellation, renewal);
         var present = await _revisions.PresentAsync(cancellation);
+
+        // A slot that an interrupted renewal has stopped is not due any more, but still needs the label that the others have.
+        var hasBegun = present.Values.Any(revision => revision.Renewal == lives?.State.Renewal);
+        var renewal = hasBegun || lives is { AreNodesDue: true } ? lives?.State.Renewal : null;
+        var renewed = lives is null ? [] : await cluster.Site.WithPresentCertificatesAsync(lives.State, cancellation, renewal);
         var slots =
             from slot in cluster.PresentGoal.Slots
             where present.ContainsKey(slot.Name)
