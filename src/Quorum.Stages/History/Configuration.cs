@@ -41,12 +41,15 @@ internal sealed class Configuration(QuorumSettings settings)
         return new([.. Image, .. NeedsOfTheStack(), .. groups.SelectMany(GroupItems)]);
     }
 
-    /// <summary>These parts of the stack work only once the nodes have a port or a folder for them.</summary>
+    /// <summary>These changes of the stack are complete only after a roll.</summary>
     private IEnumerable<(Item, string)> NeedsOfTheStack()
     {
         if (settings.Infra.LoadBalancer) yield return (new(ItemKind.Shape, "the health check of the load balancer"), Manifest.Hash());
         if (settings is { Cloud: CloudKind.Local, Infra.BackupBucket: not "" })
             yield return (new(ItemKind.Shape, "the folder for backups"), Manifest.Hash());
+
+        foreach (var group in settings.Infra.Slots.Where(slot => !slot.Balanced).Select(slot => slot.Group).Distinct())
+            yield return (new(ItemKind.Shape, $"the load balancing of the group {group}"), "off");
     }
 
     private IEnumerable<(Item, string)> StackSettings()

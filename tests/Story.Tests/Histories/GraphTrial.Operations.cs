@@ -15,7 +15,7 @@ internal sealed partial class GraphTrial
     private static readonly string[] NotEdited =
         ["ClusterName", "DeployRegion", "DeployAccount", "cluster/users", "cluster/ilm", "README.md"];
 
-    /// <summary>Picks an edit of any setting or file that a dry run accepts on top of main.</summary>
+    /// <summary>Picks an edit of any setting or file that Plan accepts on top of main.</summary>
     private async Task<Edit> AnyEditAsync(string options = "")
     {
         var all = Edits.All.Where(edit => !NotEdited.Any(edit.Name.StartsWith));
@@ -39,7 +39,7 @@ internal sealed partial class GraphTrial
         {
             _crew.SwitchTo("main");
             edit.Apply(lab);
-            return lab.MustAsync($"Deploy --dry-run {options}");
+            return lab.MustAsync($"Plan {options}");
         }
     }
 

@@ -61,6 +61,10 @@ public sealed class RollbackTests : Story
         Lab.PutOption("loadBalancer", "true");
 
         Assert.Contains("new: the health check of the load balancer (added)", (await Lab.RunAsync("Deploy")).Output);
+
+        Lab.PutOption("loadBalancer", null);
+        Lab.Set("NodeGroups", """{"data":{"LoadBalancer":false}}""");
+        Assert.Contains("new: the load balancing of the group data", (await Lab.RunAsync("Deploy")).Output);
     }
 
     [Fact]

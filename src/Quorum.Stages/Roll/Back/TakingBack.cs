@@ -8,6 +8,7 @@ using Quorum.Roll.Points;
 using Quorum.Rollout;
 using Quorum.Rollout.Versions;
 using Quorum.Running;
+using Quorum.Settings;
 
 namespace Quorum.Roll.Back;
 
@@ -59,8 +60,8 @@ internal sealed class TakingBack(ProvisionedCluster cluster, RollbackPlan plan)
             StoredSecrets = await context.StoredSecretsAsync(cancellation),
             Tls = await site.Store.ReadTlsAsync(cancellation),
 
-            // On this machine the image is built for the Docker engine, whatever the instance type is.
-            FormerPlatforms = context.Settings.LocalRuntime == "containers" ? null : former?[Configuration.Platform],
+            // The embedded AWS runs a task on this machine's processor, whatever the instance type is.
+            FormerPlatforms = context.Settings.Cloud == CloudKind.Local ? null : former?[Configuration.Platform],
             AllowsDowngrade = context.Settings.AllowVersions.Contains(KnownVersions.Downgrade),
         });
     });
