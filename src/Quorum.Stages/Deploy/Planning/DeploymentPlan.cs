@@ -79,7 +79,7 @@ public sealed record KeptPlan(
 
     /// <summary>The settings and the hashes that the history would keep.</summary>
     [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    internal SortedDictionary<string, string>? Manifest { get; set; }
+    internal Dictionary<string, string>? Manifest { get; set; }
 }
 
 [JsonSerializable(typeof(KeptPlan))]

@@ -49,7 +49,7 @@ internal sealed class PlannedCheckout(StageContext context)
             Security = Settings.Security,
             Unpinned = MissingPin is null ? null : Settings.BaseImage,
             Revisions = new SlotRevisions(Settings, infra.Graph, tag).Hashes,
-            Manifest = context.Wanted.Whole.ToStored(),
+            Manifest = new(context.Wanted.Whole.ToStored()),
         };
 
     public async Task<InfraPlan> PricedAsync(InfraPlan infra, string? whyNotAsk, CancellationToken cancellation)
