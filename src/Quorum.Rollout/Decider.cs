@@ -25,6 +25,7 @@ public static class Decider
         Surprises.AnotherNodeCameBack,
         InstanceRefresh.IsNotPossible,
         FirstDeployment.HasNotFormedTheCluster,
+        EarlyDrain.IsGivenUp,
 
         // Slots that are down come back before anything else is touched.
         DownSlots.StoppedByOthers,
@@ -60,6 +61,7 @@ public static class Decider
         var decision = FirstThatApplies(view);
         // The last look before a stop must be a fresh one: what was down may be back.
         if (decision.Kind == DecisionKind.Stop && !view.IsFresh) decision = new(DecisionKind.Wait, decision.Slots, WaitFor.Reading);
+        if (decision.MayWaitForMoves) decision = MovesInTheWay.AreCancelled(view) ?? decision;
         var hopeless = decision.Kind == DecisionKind.Wait ? HopelessWait.InsteadOf(decision.Why, view) : null;
         if (hopeless is not null)
             decision = Wait(view, decision.For, hopeless, HopelessWait.Patience(policy), decision.Slots);
@@ -68,7 +70,7 @@ public static class Decider
 
     /// <summary>What is still to be taken back after an end other than success; null when nothing of ours is left.</summary>
     public static Decision? CleanUp(Observation observation, Goal goal, Policy policy) =>
-        OpenSet.IsBack(new RollView(observation, goal, policy));
+        OpenSet.Unsuppress(new RollView(observation, goal, policy));
 
     private static Decision FirstThatApplies(RollView view)
     {

@@ -47,8 +47,14 @@ public enum DecisionKind
     /// <summary>Have Elasticsearch try again the copies that it has given up.</summary>
     Retry,
 
-    /// <summary>Cancel the long moves that keep the set's copies from returning. The slots are their targets.</summary>
+    /// <summary>Cancel the long moves that keep missing copies from starting. The slots are their targets.</summary>
     CancelMoves,
+
+    /// <summary>Give the next set its restart records while the open set recovers, so that it leaves the load balancer.</summary>
+    DrainEarly,
+
+    /// <summary>Delete the restart records of slots that left the load balancer early, and do not restart now.</summary>
+    PutBack,
 }
 
 public enum WaitFor
@@ -66,6 +72,7 @@ public enum WaitFor
     Instance,
     Balancer,
     WholeZone,
+    BackInBalancer,
 }
 
 /// <summary>What must be read again before the next decision.</summary>
@@ -92,6 +99,9 @@ public sealed record Decision(
     DateTimeOffset? Until = null)
 {
     public bool IsEnd => Kind is DecisionKind.Complete or DecisionKind.RolledBack or DecisionKind.Halt or DecisionKind.Superseded;
+
+    /// <summary>It is a wait in which long moves may hold back a missing copy.</summary>
+    internal bool MayWaitForMoves => Kind == DecisionKind.Wait && (For == WaitFor.TaskStopped || Why?.Name == Rules.AllRules.Green.Name);
 
     public WaitKey Key => new(For, Why?.Name);
 

@@ -84,6 +84,9 @@ public sealed partial class RollView
     /// <summary>Why copies could not return to the outdated slots. It too is found once.</summary>
     internal Rules.Obstacle? CannotReturn => (_cannotReturn ??= [Rules.PlacementRules.CopiesReturn(this)])[0];
 
+    /// <inheritdoc cref="Rules.IlmWork.AwaitedByShrinks"/>
+    internal Dictionary<string, SlotSet> AwaitedByShrinks => field ??= Rules.IlmWork.AwaitedByShrinks(this);
+
     /// <summary>
     /// A rule may stop the roll for a slot whose turn has not come. Not so on the way back, where a halt would leave two revisions, and
     /// not while a slot is unfit, because its restart is the cure.

@@ -21,7 +21,7 @@ public sealed class LiveScenarioTests
         var world = new SimWorld(Real);
         var goal = world.Goal(SimWorld.OldRevision);
         var ecs = SlotViews.Snapshot(world);
-        var cluster = new SnapshotReader(world).Read(world.Search.Cluster!, world.Now);
+        var cluster = SnapshotReader.Of(world).Read(world.Search.Cluster!, diskRevision: 0, world.Now);
         cluster = change?.Invoke(cluster) ?? cluster;
         return (
             new Observation(

@@ -25,6 +25,7 @@ public sealed class WeatherTests
         ["a copy that moves into the set counts as outside"] = ("copy-outside-set", Copies(copy => copy with { Target = copy.Slot })),
         ["a recovering copy counts as started"] = ("recovered-first", RecoveringIsStarted),
         ["a snapshot needs no primary"] = ("snapshot", Sees(seen => seen with { Unsaved = new HashSet<(string, int)>() })),
+        ["the target of a downsample may be stopped"] = ("copy-outside-set", Sees(WithoutDownsamples)),
         ["any move blocks any set"] = ("gets-done", Sees(seen => seen with { Initializing = seen.Initializing + seen.Relocating })),
     };
 
@@ -112,10 +113,61 @@ public sealed class WeatherTests
         {
             var slowMoves = new Weather(Moves: 2, 0, 0, SlowestBytesPerSecond: 1 << 17);
             var roll = new ModelRoll(Busy((ulong)seed, perZone: 2) with { Weather = slowMoves, AtRest = true });
+            roll.World.Search.PutSettings(roll.World.Search.Cluster!.Master!, Setting("indices.recovery.max_bytes_per_sec", "256kb"));
             Assert.Equal(RollEnd.Completed, roll.Run(roll.World.Goal(2), hooks: hooks).End);
             roll.AssertEachStoppedOnce();
             return (roll.World.Queue.Now - roll.World.Begun).TotalMinutes;
         });
+    }
+
+    /// <summary>A roll that sees no bytes cancels nothing, which shows that the situation would turn the cluster red.</summary>
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Rollover_OntoAStoppingNodeThatSendsTwoLongMoves_GetsItsReplicaBeforeTheExit(bool cancels)
+    {
+        const string only = "index.routing.allocation.require._name", canary = "es-a1";
+        var roll = new ModelRoll(ModelRoll.Cluster(perZone: 1));
+        var (search, state) = (roll.World.Search, roll.World.Search.Cluster!);
+        search.PutSettings(state.Master!, Setting("cluster.routing.rebalance.enable", "none"));
+        var large = Create("large", shards: 2, bytes: 64 << 20);
+        roll.PlayUntilGreen();
+        search.PutSettings(state.Master!, Setting("indices.recovery.max_bytes_per_sec", "32kb"));
+        foreach (var shard in large.Shards)
+            search.Move(state.Master!, shard.Primary, state.Nodes.Single(node => shard.Copies.TrueForAll(copy => copy.Node != node)));
+
+        var goal = new Goal("rehearsal", [roll.World.Goal(2).Slots[0], .. roll.World.Goal(1).Slots[1..]]);
+        var rollsOver = new OnDecision(decision => _ = decision.Kind == DecisionKind.Stop ? Create("new", shards: 1, bytes: 0) : null);
+        roll.Run(goal, hooks: (cancels ? Hooks.None : SeesNoBytes) with { Events = rollsOver });
+
+        Assert.Equal(!cancels, roll.Lines.Any(line => line.Contains("has no started copy", StringComparison.Ordinal)));
+        roll.AssertClean();
+
+        Models.Elasticsearch.IndexState Create(string name, int shards, long bytes)
+        {
+            var index = search.CreateIndex(state.Master!, name, shards, 1, new Dictionary<string, string> { [only] = canary }, bytes)!;
+            search.PutIndexSettings(state.Master!, index, new Dictionary<string, string?> { [only] = null });
+            return index;
+        }
+    }
+
+    [Fact]
+    public void OnlyCopy_ThatBeginsToMoveToAStoppingNode_StaysWhereItIs()
+    {
+        var slowStop = new Fault(FaultKind.StopOverrun, At: 0, For: 600, Slot: 1, Amount: 0);
+        var roll = new ModelRoll(ModelRoll.Cluster(perZone: 2, faults: slowStop) with { AtRest = true });
+        var (search, state) = (roll.World.Search, roll.World.Search.Cluster!);
+        var clone = search.CreateIndex(state.Master!, "fm-clone-x7k2-logs", replicas: 0, bytesPerShard: 1 << 30)!.Shards[0].Primary;
+        var goal = new Goal("rehearsal", roll.World.Goal(1).Slots.SetItem(1, roll.World.Goal(2).Slots[1]));
+        var moves = new OnDecision(decision =>
+        {
+            if (decision.Kind == DecisionKind.Stop) search.Move(state.Master!, clone, search.Node("es-a2")!);
+        });
+
+        roll.Run(goal, hooks: new() { Events = moves });
+
+        Assert.Contains(roll.Lines, line => line.Contains("reroute cancel [fm-clone", StringComparison.Ordinal));
+        roll.AssertClean();
     }
 
     [Fact]
@@ -154,6 +206,9 @@ public sealed class WeatherTests
         Indices = [new IndexPlan("logs", 2 * perZone, 1, 256L << 20, "data_content")],
         Weather = Weather.Any(new SeededRandom(seed)),
     };
+
+    private static ClusterSnapshot WithoutDownsamples(ClusterSnapshot seen) =>
+        seen with { Shards = seen.Shards.RemoveAll(shard => shard.Index.StartsWith("downsample-", StringComparison.Ordinal)) };
 
     private static Dictionary<string, string?> Setting(string name, string value) => new() { [name] = value };
 

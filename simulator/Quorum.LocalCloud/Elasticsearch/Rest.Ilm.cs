@@ -34,8 +34,8 @@ public sealed partial class Rest
                     lifecycle_date_millis = Millis(index.CreatedAt),
                     age = TimeValue.Format(model.Now - index.CreatedAt),
                     phase = step["phase"],
-                    action = step["action"],
-                    step = step["name"],
+                    action = index.LifecycleStep?.Action ?? step["action"],
+                    step = index.LifecycleStep?.Name ?? step["name"],
                     skip = false,
                 });
         return new { indices = indices.ToDictionary() };

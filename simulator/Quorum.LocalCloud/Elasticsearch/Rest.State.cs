@@ -5,7 +5,7 @@ namespace Quorum.LocalCloud.Elasticsearch;
 // _cluster/state, and _cluster/allocation/explain.
 public sealed partial class Rest
 {
-    private static readonly string[] StateMetrics = ["master_node", "version", "nodes", "metadata", "routing_table"];
+    private static readonly string[] StateMetrics = ["master_node", "version", "nodes", "metadata", "routing_table", "customs"];
 
     /// <summary>From this version on no node asks the master for the state: github.com/elastic/elasticsearch/pull/129872.</summary>
     private static readonly ElasticsearchVersion FirstWithOwnState = new(9, 2, 0);
@@ -51,8 +51,25 @@ public sealed partial class Rest
             routing_table = wants("routing_table")
                 ? new { indices = indices.ToDictionary(i => i.Name, i => new { shards = ByShard(i, s => s.Copies.Select(Routing)) }) }
                 : null,
+            snapshots = wants("customs") ? new { snapshots = SnapshotsInState(state) } : null,
         };
     }
+
+    private IEnumerable<object> SnapshotsInState(ClusterState state) =>
+        from repository in state.Repositories.Values
+        from snapshot in repository.Snapshots
+        where snapshot.EndedAt is null
+        select new
+        {
+            repository = repository.Name,
+            snapshot = snapshot.Name,
+            shards = state.ShardSnapshots.Where(each => each.Snapshot == snapshot).Select(each => new
+            {
+                index = new { index_name = each.Shard.Index.Name, index_uuid = each.Shard.Index.Uuid },
+                shard = each.Shard.Number,
+                state = each.HasFailed ? "FAILED" : each.Done(model.Now) < 1 ? "INIT" : "SUCCESS",
+            }),
+        };
 
     private static Dictionary<string, T> ByShard<T>(IndexState index, Func<ShardGroup, T> value) =>
         index.Shards.ToDictionary(group => $"{group.Number}", value);

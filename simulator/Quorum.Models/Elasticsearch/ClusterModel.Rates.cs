@@ -25,13 +25,15 @@ public sealed partial class ClusterModel
     private static ElasticsearchNode[] EndsOf(ShardCopy copy) =>
         copy.RecoverySource is { } source ? [source, copy.Target ?? copy.Node!] : [copy.Node!];
 
+    public double RateOf(ElasticsearchNode node) => Math.Min(ConfiguredRateOf(node), node.Volume.BytesPerSecond);
+
     /// <summary>The cluster's setting wins over the node's, and that over what the node derives from its bandwidth.</summary>
-    public double RateOf(ElasticsearchNode node)
+    public double ConfiguredRateOf(ElasticsearchNode node)
     {
         var own = node.Start.Settings;
         var bandwidth = Bandwidths.Min(name => ByteRate.Parse(own.GetValueOrDefault(name))) ?? 0;
         var given = ByteRate.Parse(node.Cluster?.Setting(RateSetting) ?? own.GetValueOrDefault(RateSetting));
-        return Math.Min(given ?? Math.Max(Options.RecoveryBytesPerSecond, BandwidthFactor * bandwidth), node.Volume.BytesPerSecond);
+        return given ?? Math.Max(Options.RecoveryBytesPerSecond, BandwidthFactor * bandwidth);
     }
 
     /// <summary>Moves the end of each transfer whose share of a node's rate has changed.</summary>

@@ -23,6 +23,9 @@ public sealed class IndexState
 
     public IndexOutline Outline { get; internal set; } = IndexOutline.None;
 
+    /// <summary>The step that a <see cref="LifecycleAction"/> has reached. It is not saved.</summary>
+    public (string Action, string Name)? LifecycleStep { get; set; }
+
     /// <summary>The snapshot that it was restored from. Like the rest of a recovery's report, it is not saved.</summary>
     public string? RestoredFrom { get; set; }
 
@@ -69,7 +72,7 @@ public sealed class IndexState
 
     internal NodeFilters Filters { get; set; } = NodeFilters.None;
     internal ReplicaRange? AutoExpand { get; set; }
-    internal int? MostPerNode { get; set; }
+    public int? MostPerNode { get; internal set; }
     internal AllocationEnable? Enable { get; set; }
 
     /// <summary>The default of <c>index.allocation.max_retries</c>.</summary>

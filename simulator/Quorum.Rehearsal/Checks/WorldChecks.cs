@@ -103,7 +103,8 @@ internal sealed partial class WorldChecks
             if (!_red.Add(group)) continue;
             RedMoments++;
             _world.Trace?.Line($"{group} has no started copy");
-            if (!IsExempt(group) && ByOurHand()) Fail("shard-lost", $"{group} has no started copy, and no fault took one away");
+            if (!IsExempt(group) && ByOurHand() && !IsUnprotectedInAStop(group))
+                Fail("shard-lost", $"{group} has no started copy, and no fault took one away");
         }
     }
 
@@ -119,6 +120,7 @@ internal sealed partial class WorldChecks
         // Somebody else stops it already.
         if (!service.Tasks.Any(task => task is { Live: true, LastStatus: EcsTaskStatus.Running })) return;
         Stops++;
+        NoteCheck(slot, owner, state);
         if (_world.Scenario.Reshaping is not null) GivingUp(slot, node, state, owner);
         if (_leaving.Contains(slot)) return;
         // One that came back a moment ago may not have been seen yet.
@@ -156,6 +158,16 @@ internal sealed partial class WorldChecks
             Fail("stopped-before-its-end", $"the instance of {name} is ended while its task {task.Id[..8]} is {task.LastStatus}");
         NoteReturns();
         OneZone(slot, $"the instance of {name} is ended");
+    }
+
+    /// <summary>The roll gives a node its restart record.</summary>
+    public void LeavingTheBalancer(string nodeId, ClusterState state)
+    {
+        if (_world.Scenario is not { HasBalancer: true, Faults: [] } || state.NodeById(nodeId) is not { } node) return;
+
+        var restarting = state.Shutdowns.Values.Where(record => record.Type == ShutdownType.Restart);
+        if (restarting.Any(record => state.NodeById(record.NodeId) is { } other && other.Zone != node.Zone))
+            Fail("one-zone-drained", $"{node.Name} leaves the load balancer while another zone is out of it");
     }
 
     public void Starting(int slot)
@@ -230,6 +242,7 @@ internal sealed partial class WorldChecks
         var mustBeWhole = isFirstOfASet && !_world.Scenario.IsVersionChange && !_world.Nodes.IsBesideItsVolume(slot) && !MayCure(node);
         foreach (var group in Groups(state))
         {
+            if (IsNewerThanTheCheck(group, slot)) continue;
             if (mustBeWhole && group.ActiveCopies < group.Copies.Count)
                 Fail("recovered-first", $"{name} is stopped while {group} has {group.ActiveCopies} of {group.Copies.Count} copies");
             var active = group.Copies.Where(copy => copy.Active).ToList();

@@ -205,7 +205,6 @@ internal sealed partial class Troubles
     private bool Create(Fault fault)
     {
         if (_world.Search.Cluster?.Master is not { } master) return false;
-        Disturb();
         return _world.Search.CreateIndex(master, $"new-{_world.Queue.Now.Ticks}", 1 + (int)(3 * fault.Amount)) is not null;
     }
 

@@ -10,7 +10,7 @@ internal sealed partial class Troubles : IDisturbances
 {
     private const double MostOfCalls = 0.6;
 
-    private static readonly TimeSpan ClusterLag = TimeSpan.FromSeconds(2), EcsLag = TimeSpan.FromSeconds(10);
+    public static readonly TimeSpan ClusterLag = TimeSpan.FromSeconds(2), EcsLag = TimeSpan.FromSeconds(10);
 
     private static readonly FaultKind[] FailingCalls =
         [FaultKind.ThrottledCalls, FaultKind.ServerErrors, FaultKind.LostAnswers, FaultKind.CredentialsExpired];
@@ -24,7 +24,7 @@ internal sealed partial class Troubles : IDisturbances
 
     public Troubles(SimWorld world)
     {
-        (_world, _pastReader) = (world, new SnapshotReader(world));
+        (_world, _pastReader) = (world, SnapshotReader.Of(world));
         _random = world.Random.Fork("faults");
         world.Disturbances = this;
     }
@@ -120,8 +120,11 @@ internal sealed partial class Troubles : IDisturbances
         if (!_active[(int)fault.Kind].Contains(fault)) return;
         var (now, isEcs) = (_world.Queue.Now, fault.Kind == FaultKind.StaleEcsReads);
         if (isEcs) Keep(_ecsPast, SlotViews.Snapshot(_world), EcsLag);
-        else Keep(_clusterPast, _world.Search.Cluster is { Master: not null } seen ? _pastReader.Read(seen, _world.Now) : null, ClusterLag);
+        else Keep(_clusterPast, ReadCluster(), ClusterLag);
         _world.Queue.After(isEcs ? EcsLag / 5 : ClusterLag / 2, () => Sample(fault));
+
+        ClusterSnapshot? ReadCluster() =>
+            _world.Search.Cluster is { Master: not null } seen ? _pastReader.Read(seen, _world.DiskRevision, _world.Now) : null;
 
         void Keep<T>(Queue<(TimeSpan At, T Seen)> past, T? seen, TimeSpan lag)
         {

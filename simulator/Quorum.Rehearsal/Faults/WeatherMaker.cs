@@ -5,7 +5,7 @@ using Quorum.Rehearsal.World;
 
 namespace Quorum.Rehearsal.Faults;
 
-/// <summary>Keeps copies moving and snapshots running, as the scenario's weather says.</summary>
+/// <summary>Keeps copies moving, indices rolling over and snapshots running, as the scenario's weather says.</summary>
 internal sealed class WeatherMaker(SimWorld world, Weather weather)
 {
     /// <summary>The fastest volume copies this many times as fast as the slowest.</summary>
@@ -22,6 +22,16 @@ internal sealed class WeatherMaker(SimWorld world, Weather weather)
             volume.BytesPerSecond = (long)(weather.SlowestBytesPerSecond * Math.Pow(RateSpread, _random.NextDouble()));
 
         Repeat(TimeSpan.Zero, MoveEvery, KeepCopiesMoving);
+        if (weather.RolloverEverySeconds > 0)
+        {
+            // ILM would have to choose another node for a shrink when one leaves for good, and that is not modelled.
+            var keepsItsNodes = world.Scenario is { Reshaping: null, Change: not ChangeKind.MovedData };
+            var rollovers = new Rollovers(world, weather.HasLifecycle && keepsItsNodes);
+
+            // Where recoveries are slow, even an empty copy takes that long in the model. The cluster must get green in between.
+            Repeat(MoveEvery, TimeSpan.FromSeconds(weather.RolloverEverySeconds + 5 * world.Scenario.RecoverySeconds), rollovers.RollOver);
+        }
+
         if (weather.SnapshotEverySeconds == 0) return;
 
         var every = TimeSpan.FromSeconds(weather.SnapshotEverySeconds);
@@ -46,6 +56,9 @@ internal sealed class WeatherMaker(SimWorld world, Weather weather)
         for (var moves = world.Search.Health(state).Relocating; moves < weather.Moves; moves++)
         {
             var shard = OneOf(OneOf(state.Indices).Shards);
+
+            // The stream's shards are empty. They would move between two polls, and no roll can keep that away from a stopping node.
+            if (Rollovers.IsOfTheStream(shard.Index)) continue;
 
             // Each move of a primary starts its replicas' recoveries again. If it went on moving, those would never end.
             if (shard.Copies.Exists(each => each.State is CopyState.Initializing or CopyState.Relocating)) continue;

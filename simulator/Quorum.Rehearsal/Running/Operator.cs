@@ -146,6 +146,9 @@ internal sealed partial class Operator
             case ("zero-replicas", _):
                 ChangeIndices(index => index.Replicas == 0, "index.number_of_replicas");
                 break;
+            case ("copy-outside-set", _) when result.WayOut.Contains(LifecycleAction.Pin, StringComparison.Ordinal):
+                MoveShrinksToUpgradedNodes();
+                break;
             case ("wait-for-active-shards", _):
                 ChangeIndices(index => index.WaitForActiveShards > 1, "index.write.wait_for_active_shards");
                 break;
@@ -182,6 +185,16 @@ internal sealed partial class Operator
                 case FaultKind.RunnerStalled: runner.Stall(TimeSpan.FromSeconds(fault.For * 3)); break;
                 case FaultKind.ClockJump: runner.Skew += TimeSpan.FromSeconds(3 * (2 * fault.Amount - 1)); break;
             }
+        }
+    }
+
+    private void MoveShrinksToUpgradedNodes()
+    {
+        if (_world.Search.Cluster is not { Master: { } master } state) return;
+        foreach (var index in state.Indices.Where(index => index.LifecycleStep?.Action == "shrink"))
+        {
+            if (index.Shards.Select(shard => shard.Primary.Node).MaxBy(node => node?.Version) is { } newest)
+                _world.Search.PutIndexSettings(master, index, new Dictionary<string, string?> { [LifecycleAction.Pin] = newest.Id });
         }
     }
 

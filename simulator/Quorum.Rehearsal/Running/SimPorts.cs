@@ -1,5 +1,6 @@
 using Quorum.Models.Ecs;
 using Quorum.Models.Elasticsearch;
+using Quorum.Rehearsal.Faults;
 using Quorum.Rehearsal.Scenarios;
 using Quorum.Rehearsal.World;
 using Quorum.Rollout;
@@ -108,7 +109,7 @@ internal sealed class SimElasticsearch(WatchedWorld watched, SimRunner runner, S
     private const string AllocationEnableName = "cluster.routing.allocation.enable";
 
     private readonly ClusterModel _search = watched.World.Search;
-    private readonly SnapshotReader _reader = new(watched.World);
+    private readonly SnapshotReader _reader = SnapshotReader.Of(watched.World);
 
     public async ValueTask<ClusterSnapshot> ReadAsync(Goal goal, EcsSnapshot ecs, CancellationToken cancellation)
     {
@@ -129,7 +130,11 @@ internal sealed class SimElasticsearch(WatchedWorld watched, SimRunner runner, S
             _search.Node(goal.Slots[slot].Name) is { } node && Answers(node) && _search.HasMaster(node) ? node.Cluster!.Uuid : null));
 
     public ValueTask PutRestartRecordAsync(string nodeId, string reason, TimeSpan allocationDelay, CancellationToken cancellation) =>
-        Write($"PUT shutdown {nodeId}", via => _search.PutShutdown(via, nodeId, ShutdownType.Restart, reason, allocationDelay));
+        Write($"PUT shutdown {nodeId}", via =>
+        {
+            watched.Checks.LeavingTheBalancer(nodeId, via.Cluster!);
+            return _search.PutShutdown(via, nodeId, ShutdownType.Restart, reason, allocationDelay);
+        });
 
     public ValueTask DeleteShutdownRecordAsync(string nodeId, CancellationToken cancellation) => Write($"DELETE shutdown {nodeId}", via =>
         _search.DeleteShutdown(via, nodeId) is UpdateOutcome.NoMaster ? UpdateOutcome.NoMaster : UpdateOutcome.Done);
@@ -166,11 +171,14 @@ internal sealed class SimElasticsearch(WatchedWorld watched, SimRunner runner, S
     {
         if (watched.Trouble.Strikes(FaultKind.ClusterUnreadable, certain: true))
             return ClusterSnapshot.Unreachable(at, "no node answers", slots);
-        if (watched.Trouble.StaleCluster(at) is { } stale) return stale;
+        var stale = watched.Trouble.StaleCluster(at);
+        watched.Checks.Polled(runner.Owner, stale is null ? TimeSpan.Zero : Troubles.ClusterLag);
+        if (stale is not null) return stale;
         if (Via() is not { Cluster: { } state } via) return ClusterSnapshot.Unreachable(at, "no node that answers has a master", slots);
         if (watched.Trouble.AskedOutsider(FaultKind.NotJoinedWith401) is { } refusing && runner.Hooks.BlamesLogin(Survey(refusing)))
             watched.Checks.Fail("right-blame", $"the password is blamed for the 401 of {refusing.Name}, and {via.Name} accepts it");
-        if (watched.Trouble.AskedOutsider(FaultKind.NotJoined) is not { } outsider) return _reader.Read(state, at);
+        if (watched.Trouble.AskedOutsider(FaultKind.NotJoined) is not { } outsider)
+            return _reader.Read(state, watched.World.DiskRevision, at);
         // It lists itself alone. The other requests need a master, so a member answers them.
         var answers = new ClusterAnswers([state.Uuid], state.Master!.Id, [outsider.Id], [1, state.Nodes.Count]);
         return runner.Hooks.Disagreement(answers) is { } why

@@ -12,6 +12,9 @@ public static class ScenarioGenerator
 
     private static readonly string[] Tiers = ["data_hot", "data_warm", "data_cold"];
 
+    /// <summary>Only during a slow recovery does the next set leave the load balancer early.</summary>
+    private const double SlowRecoveryShare = 0.15, SlowRecoverySeconds = 40;
+
     /// <param name="small">3 to 9 slots. Else some have up to 30, and a few up to 90.</param>
     /// <param name="only">Kinds of fault; null: the seed chooses.</param>
     public static Scenario Make(ulong seed, bool small = false, IReadOnlySet<FaultKind>? only = null)
@@ -40,6 +43,7 @@ public static class ScenarioGenerator
             AllowZeroReplicas = change.Chance(0.5) && kind != ChangeKind.MovedData,
             Canary = change.Chance(0.8),
             HasBalancer = random.Fork("balancer").Chance(0.3),
+            RecoverySeconds = random.Fork("recovery").Chance(SlowRecoveryShare) ? SlowRecoverySeconds : 0,
             RoomForTwo = change.Chance(0.2),
             Facts = Facts(random.Fork("facts")),
             RecoveryBytesPerSecond = change.Chance(0.2) ? 4L << 20 : 40L << 20,

@@ -14,6 +14,12 @@ public sealed record Weather(int Moves, double SnapshotEverySeconds, double Snap
     /// <summary>A rehearsal's roll is short, and is to meet a snapshot.</summary>
     public double FirstSnapshotWithinSeconds { get; init; } = 300;
 
+    /// <summary>How often an index rolls over; 0: never.</summary>
+    public double RolloverEverySeconds { get; init; }
+
+    /// <summary>ILM shrinks, downsamples or merges indices that have rolled over.</summary>
+    public bool HasLifecycle { get; init; }
+
     /// <returns>Null for most seeds.</returns>
     internal static Weather? Draw(SeededRandom random) => random.Chance(Share) ? Any(random) : null;
 
@@ -21,6 +27,10 @@ public sealed record Weather(int Moves, double SnapshotEverySeconds, double Snap
     {
         var every = random.Chance(0.7) ? 60 * random.Next(5, 61) : 0;
         var busyShare = 0.1 + 0.7 * random.NextDouble();
-        return new(Moves: random.Next(1, 5), every, Math.Round(every * busyShare), SlowestBytesPerSecond: 2L << 20);
+        return new(Moves: random.Next(1, 5), every, Math.Round(every * busyShare), SlowestBytesPerSecond: 2L << 20)
+        {
+            RolloverEverySeconds = random.Chance(0.6) ? random.Next(60, 600) : 0,
+            HasLifecycle = random.Chance(0.6),
+        };
     }
 }

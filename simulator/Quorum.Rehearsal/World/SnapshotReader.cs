@@ -3,6 +3,7 @@ using Quorum.Models.Elasticsearch;
 using Quorum.Rollout;
 using Quorum.Rollout.Driving;
 using Quorum.Rollout.Observing;
+using Quorum.Rollout.Rules;
 using AllocationEnable = Quorum.Rollout.AllocationEnable;
 using CopyState = Quorum.Rollout.CopyState;
 using HealthStatus = Quorum.Rollout.HealthStatus;
@@ -15,17 +16,29 @@ namespace Quorum.Rehearsal.World;
 /// One whole read of the Elasticsearch model. Node ids seen once are remembered, as the real reader does: a node that is away is an id
 /// only.
 /// </summary>
-internal sealed class SnapshotReader(SimWorld world)
+internal sealed class SnapshotReader(ClusterModel search, string[] slots, DateTimeOffset epoch)
 {
+    private readonly Dictionary<string, int> _slotOfName = slots.Index().ToDictionary(slot => slot.Item, slot => slot.Index);
     private readonly Dictionary<string, int> _slotOfId = new(StringComparer.Ordinal);
     private readonly Dictionary<string, AllocationFilter?> _filters = [];
     private ClusterSnapshot? _seen;
-    private (long Revision, int Disks, int Pending) _seenAt;
+    private (long Revision, int Disks, int Pending, int Unsaved) _seenAt;
 
-    public ClusterSnapshot Read(ClusterState state, DateTimeOffset at)
+    /// <summary>The real adapter reads the sizes of shards only for a reshaping.</summary>
+    private bool ReadsSizes { get; init; }
+
+    public static SnapshotReader Of(SimWorld world) =>
+        new(world.Search, [.. world.Scenario.Slots.Select(slot => slot.Name)], world.At(TimeSpan.Zero))
+        {
+            ReadsSizes = world.Scenario.Reshaping is not null,
+        };
+
+    /// <param name="diskRevision">It changes whenever a fault fills or empties a disk.</param>
+    public ClusterSnapshot Read(ClusterState state, int diskRevision, DateTimeOffset at)
     {
-        var now = (world.Search.Revision, world.DiskRevision, state.PendingTasks);
-        if (_seen is { } seen && _seenAt == now) return seen with { At = at, Unsaved = Unsaved(state) };
+        // A shard's snapshot ends without a change of the model's revision.
+        var now = (search.Revision, diskRevision, state.PendingTasks, state.ShardSnapshots.Count == 0 ? 0 : search.Unsaved(state).Count());
+        if (_seen is { } seen && _seenAt == now) return seen with { At = at };
         _seenAt = now;
         return _seen = Read(state, state.Nodes, at);
     }
@@ -33,26 +46,25 @@ internal sealed class SnapshotReader(SimWorld world)
     /// <param name="listed">The answer to the request for the nodes, which may come from another node than the rest.</param>
     public ClusterSnapshot Read(ClusterState state, IReadOnlyList<ElasticsearchNode> listed, DateTimeOffset at)
     {
-        var count = world.Scenario.Slots.Length;
+        var count = slots.Length;
         var views = new NodeView?[count];
         var joined = SlotSet.Empty;
         foreach (var node in listed)
         {
-            var slot = world.SlotOf(node.Name);
+            var slot = SlotOf(node.Name);
             _slotOfId[node.Id] = slot;
             if (slot < 0) continue;
-            var revision = node.Version == world.Images[SimWorld.OldRevision].Version ? SimWorld.OldRevision : SimWorld.NewRevision;
             views[slot] = new NodeView(
                 node.Id,
                 node.Name,
                 node.Address,
-                world.VersionOf(revision),
+                new(node.Version.Major, node.Version.Minor, node.Version.Patch),
                 SimWorld.Map(node.Roles),
                 (double)node.Volume.UsedBytes / node.Volume.TotalBytes,
-                world.At(node.StartedAt))
+                epoch + node.StartedAt)
             {
                 Attributes = node.Attributes,
-                CopyRate = (long)world.Search.RateOf(node),
+                CopyRate = (long)search.ConfiguredRateOf(node),
             };
             joined |= SlotSet.Of(slot);
         }
@@ -63,7 +75,8 @@ internal sealed class SnapshotReader(SimWorld world)
             else if (slot >= 0) voters |= SlotSet.Of(slot);
             else foreignVoters++;
         }
-        var health = world.Search.Health(state);
+        var unsaved = Unsaved(state);
+        var health = search.Health(state);
         return new ClusterSnapshot
         {
             At = at,
@@ -80,7 +93,7 @@ internal sealed class SnapshotReader(SimWorld world)
             Nodes = [.. views],
             Joined = joined,
             Shards = Shards(state),
-            ElectedMaster = state.Master is { } master ? world.SlotOf(master.Name) : ClusterSnapshot.Nowhere,
+            ElectedMaster = state.Master is { } master ? SlotOf(master.Name) : ClusterSnapshot.Nowhere,
             Voters = voters,
             ForeignVoters = foreignVoters,
             AbsentVoters = absentVoters,
@@ -90,8 +103,10 @@ internal sealed class SnapshotReader(SimWorld world)
                 ? Enum.Parse<AllocationEnable>(set.Replace("_", "", StringComparison.Ordinal), ignoreCase: true)
                 : AllocationEnable.All,
             StuckSettings = Settings(state),
-            SnapshotsInFlight = ClusterModel.SnapshotRunning(state) ? 1 : 0,
-            Unsaved = Unsaved(state),
+            SnapshotsInFlight = state.Repositories.Values.Sum(each => each.Snapshots.Count(snapshot => snapshot.EndedAt is null)),
+            Unsaved = unsaved,
+            UnsavedWithoutBackups = unsaved,
+            Shrinking = [.. state.Indices.Where(IsShrinking).Select(index => index.Name)],
         };
     }
 
@@ -101,19 +116,18 @@ internal sealed class SnapshotReader(SimWorld world)
         var recoveries = from index in state.Indices
                          from shard in index.Shards
                          from copy in shard.Copies
-                         where copy.RecoveryEnds > world.Queue.Now && copy.Node is not null
-                         select (Name: $"{shard}", Done: Of(shard, world.Search.Recovered(copy)));
-        var snapshots = state.ShardSnapshots.Select(each => (each.Snapshot.Name, Done: Of(each.Shard, each.Done(world.Queue.Now))));
+                         where copy.RecoveryEnds > search.Now && copy.Node is not null
+                         select (Name: $"{shard}", Done: Of(shard, search.Recovered(copy)));
+        var snapshots = state.ShardSnapshots.Select(each => (each.Snapshot.Name, Done: Of(each.Shard, each.Done(search.Now))));
         return recoveries.Concat(snapshots).AggregateBy(work => work.Name, default(WorkDone), (sum, work) => sum.Plus(work.Done))
             .ToDictionary();
 
         static WorkDone Of(ShardGroup shard, double share) => new((long)(shard.Bytes * share), shard.Bytes);
     }
 
-    /// <summary>A shard's snapshot ends without a change of the cluster's state, so it is read each time.</summary>
     private IReadOnlySet<(string, int)> Unsaved(ClusterState state) => state.ShardSnapshots.Count == 0
         ? ImmutableHashSet<(string, int)>.Empty
-        : world.Search.Unsaved(state).Select(each => (each.Shard.Index.Name, each.Shard.Number)).ToHashSet();
+        : search.Unsaved(state).Select(each => (each.Shard.Index.Name, each.Shard.Number)).ToHashSet();
 
     private ImmutableArray<ShardView> Shards(ClusterState state) =>
     [
@@ -124,7 +138,9 @@ internal sealed class SnapshotReader(SimWorld world)
            let wait = index.WaitForActiveShards == IndexState.AllShards ? shard.Copies.Count : index.WaitForActiveShards
            select new ShardView(index.Name, shard.Number, [.. shard.Copies.Select(copy => View(shard, copy))], wait)
            {
-               Bytes = shard.Bytes,
+               Bytes = ReadsSizes ? shard.Bytes : 0,
+               MostPerNode = index.MostPerNode,
+               AwaitsItsData = shard.Primary is { Node: null, IsNew: false },
                Tiers = tiers,
                Filter = filter,
                Failure = FailureOf(state, shard),
@@ -142,13 +158,13 @@ internal sealed class SnapshotReader(SimWorld world)
     {
         if (shard.Copies.Find(IsGivenUp) is not { } first) return null;
         var nodes = shard.Copies.Where(IsGivenUp).SelectMany(copy => copy.FailedNodes).Select(state.NodeById).OfType<ElasticsearchNode>();
-        return new(SlotSet.Of(nodes.Select(node => world.SlotOf(node.Name))), first.Details ?? "");
+        return new(SlotSet.Of(nodes.Select(node => SlotOf(node.Name))), first.Details ?? "");
 
         static bool IsGivenUp(ShardCopy copy) => copy is { IsGivenUp: true, Node: null };
     }
 
     private CopyView View(ShardGroup group, ShardCopy copy) => new(
-        copy.Node is { } node ? world.SlotOf(node.Name) : ClusterSnapshot.Nowhere,
+        copy.Node is { } node ? SlotOf(node.Name) : ClusterSnapshot.Nowhere,
         copy.Primary,
         copy.State switch
         {
@@ -159,19 +175,27 @@ internal sealed class SnapshotReader(SimWorld world)
         },
         copy.Stored is { } stored && group.InSync.Contains(stored.AllocationId))
     {
-        Target = copy.Target is { } target ? world.SlotOf(target.Name) : null,
+        Target = copy.Target is { } target ? SlotOf(target.Name) : null,
     };
 
     private ImmutableArray<ShutdownRecord> Records(ClusterState state) => state.Shutdowns.Count == 0 ? [] :
     [
         .. state.Shutdowns.Values.Select(record => new ShutdownRecord(
-            record.NodeId, _slotOfId.GetValueOrDefault(record.NodeId, ClusterSnapshot.Foreign), $"{record.Type}", record.Reason)),
+            record.NodeId,
+            _slotOfId.GetValueOrDefault(record.NodeId, ClusterSnapshot.Foreign),
+            $"{record.Type}".ToUpperInvariant(),
+            record.Reason)),
     ];
 
     private static ImmutableArray<string> Settings(ClusterState state) => state.Persistent.Count + state.Transient.Count == 0 ? [] :
         [.. state.Transient.UnionBy(state.Persistent, setting => setting.Key).Where(IsFilter).Select(Text)];
 
-    private static bool IsFilter(KeyValuePair<string, string> setting) => setting.Key.Contains(".exclude.", StringComparison.Ordinal);
+    private int SlotOf(string name) => _slotOfName.GetValueOrDefault(name, ClusterSnapshot.Foreign);
+
+    private static bool IsFilter(KeyValuePair<string, string> setting) =>
+        setting.Key.Contains(".exclude.", StringComparison.Ordinal) || setting.Key.Contains(".require.", StringComparison.Ordinal);
+
+    private static bool IsShrinking(IndexState index) => index.LifecycleStep is var (action, step) && IlmWork.IsShrinking(action, step);
 
     private static string Text(KeyValuePair<string, string> setting) => $"{setting.Key}={setting.Value}";
 }

@@ -21,7 +21,9 @@ internal static class OpenSet
         return new Decision(DecisionKind.Stop, set, Next: Reads.Ecs);
     }
 
-    public static Decision? IsBack(RollView view) =>
+    public static Decision? IsBack(RollView view) => view.Memory.DrainedEarly.IsEmpty ? Unsuppress(view) : null;
+
+    public static Decision? Unsuppress(RollView view) =>
         view.HasOurRecords || view.AllocationIsOurs ? new Decision(DecisionKind.Unsuppress, view.OurRecords) : null;
 
     public static Decision? HasOtherRoles(RollView view) =>
@@ -34,7 +36,7 @@ internal static class OpenSet
         // What is missing may be on data that another slot runs beside, or have failed there: that one is next.
         var next = NodeRules.BesideTheirData(view, view.Outdated) | (view.Unfit & view.Outdated);
         return AllRules.Green.Check(view, SlotSet.Empty) is { } notYet && next.IsEmpty
-            ? MovesInTheWay.AreCancelled(view) ?? Decider.Wait(view, WaitFor.Recovery, notYet, view.Policy.RecoveryBudget, set)
+            ? EarlyDrain.Begins(view) ?? Decider.Wait(view, WaitFor.Recovery, notYet, view.Policy.RecoveryBudget, set)
             : new Decision(DecisionKind.CloseSet, set, Next: Reads.None);
     }
 

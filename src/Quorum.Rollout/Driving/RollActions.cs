@@ -5,7 +5,6 @@ namespace Quorum.Rollout.Driving;
 /// <summary>Carries decisions out, and keeps what this run knows: record, memory, last reads.</summary>
 internal sealed partial class RollActions(RollWorld world, Policy policy)
 {
-    private readonly WorkWatch _work = new(world);
     private Goal _forward = null!;
     private RollRecord? _record;
     private RollRecord? _stored;
@@ -32,9 +31,6 @@ internal sealed partial class RollActions(RollWorld world, Policy policy)
 
     public void WaitsFor(WaitKey key, DateTimeOffset now) => Memory = Memory with { Waiting = key, WaitingSince = now };
 
-    public async ValueTask WatchWorkAsync(Finding why, CancellationToken cancellation) =>
-        Memory = await _work.NoteAsync(why, Memory, _cluster, cancellation);
-
     /// <summary>The action is the one done last: it did not take effect, or its effect is not visible yet.</summary>
     public bool Repeats(Decision decision) => decision.Kind == _lastAction?.Kind && decision.Slots == _lastAction.Slots;
 
@@ -43,10 +39,16 @@ internal sealed partial class RollActions(RollWorld world, Policy policy)
         var began = world.Clock.Now;
         var isRepeated = Repeats(decision);
         Count++;
+
+        // These happen beside a recovery, whose times and cancelled moves still count.
+        var isStep = decision.Kind is not (DecisionKind.DrainEarly or DecisionKind.PutBack);
+        if (isStep) Memory = Memory with { HasCancelled = false };
         await CarryOutAsync(observation, decision);
-        _lastAction = decision;
+
+        // A second cancel is for moves that have begun since, and no sign that the first had no effect.
+        _lastAction = decision.Kind == DecisionKind.CancelMoves ? null : decision;
         var now = world.Clock.Now;
-        if (!isRepeated) Memory = Memory with { LastActionAt = now };
+        if (isStep && !isRepeated) Memory = Memory with { LastActionAt = now, BytesLeft = null };
         world.Events.Acted(observation, Goal, decision, now - began);
     }
 
@@ -91,7 +93,7 @@ internal sealed partial class RollActions(RollWorld world, Policy policy)
                 break;
             case DecisionKind.OpenSet:
                 await SaveAsync(_record!.Open(slots).Expect(slots, _nodes).Holding(slots, observation.Cluster));
-                Memory = Memory with { OpenedAt = observation.At, Outlasting = [] };
+                Memory = Memory with { OpenedAt = observation.At, Outlasting = [], DrainedEarly = default, HasDrainedEarly = false };
                 break;
             case DecisionKind.Prepare:
                 // Neither waits for the other: the stop waits for both.
@@ -111,10 +113,11 @@ internal sealed partial class RollActions(RollWorld world, Policy policy)
                 if (slots.AsEnumerable().Any(slot => holding.HeldBy(slot).Length > _record.HeldBy(slot).Length)) await SaveAsync(holding);
                 var before = new RollView(observation, Goal, policy);
                 var outlasting = MovesInTheWay.OutlastingAStopOf(before, slots);
-                Memory = Memory with { Outlasting = Memory.Outlasting.Union(outlasting) };
+                Memory = Memory with { Outlasting = Memory.Outlasting.Union(outlasting), AwaitedBackup = null, FoundNoGap = false };
                 foreach (var slot in slots)
                 {
                     RequireFresh(observation);
+                    if (observation.Cluster.Joined.Contains(slot)) RequireRecentPoll(observation.Cluster);
                     NoteWrite(slot, await world.Ecs.StopAsync(slot, CancellationToken.None));
                 }
                 // No agent carries this stop out, and the rules have allowed it only for now.
@@ -131,6 +134,16 @@ internal sealed partial class RollActions(RollWorld world, Policy policy)
                     NoteWrite(slot, await world.Ecs.StartAsync(slot, Goal.Slots[slot].Target, CancellationToken.None));
                 break;
             case DecisionKind.Unsuppress:
+                await UnsuppressAsync(observation.Cluster);
+                break;
+            case DecisionKind.DrainEarly:
+                // Noted first: a record may be made although its answer is lost.
+                Memory = Memory with { DrainedEarly = slots, HasDrainedEarly = true, PreparedAt = null };
+                await SuppressAsync(observation, slots);
+                Memory = Memory with { PreparedAt = world.Clock.Now };
+                break;
+            case DecisionKind.PutBack:
+                Memory = Memory with { PutBackAt = world.Clock.Now };
                 await UnsuppressAsync(observation.Cluster);
                 break;
             case DecisionKind.Retry:
@@ -186,32 +199,6 @@ internal sealed partial class RollActions(RollWorld world, Policy policy)
         Memory = Memory with { RetriedAt = world.Clock.Now, StuckSince = null };
     }
 
-    /// <summary>It only saves time, so a refusal ends nothing.</summary>
-    private async ValueTask CancelMovesAsync(Observation observation)
-    {
-        var view = new RollView(observation, Goal, policy);
-        try
-        {
-            // A cancel that came after its move's end would take a started replica away. So a move that is nearly done is left.
-            var work = await world.Elasticsearch.WorkDoneAsync(CancellationToken.None);
-            foreach (var move in MovesInTheWay.Of(view))
-            {
-                var done = work.GetValueOrDefault($"[{move.Index}][{move.Shard}]");
-                if (!MovesInTheWay.IsLong(view, move.Slot, done.Total - done.Copied)) continue;
-
-                RequireFresh(observation);
-                var target = observation.Cluster.Nodes[move.Slot]!.Id;
-                await world.Elasticsearch.CancelArrivalAsync(move.Index, move.Shard, target, CancellationToken.None);
-            }
-        }
-        catch (RefusedPortException refusal)
-        {
-            world.Events.Troubled(world.Clock.Now, refusal.Message);
-        }
-
-        Memory = Memory with { CancelledAt = world.Clock.Now };
-    }
-
     private async ValueTask CreateAsync(SlotSet slots)
     {
         if (!ReferenceEquals(_stored, _record)) await SaveAsync(_record!);
@@ -233,6 +220,14 @@ internal sealed partial class RollActions(RollWorld world, Policy policy)
         var age = world.Clock.Now - observation.At;
         if (age > policy.MaxReadAge || age > policy.Lock.Expiry / 2)
             throw new TransientPortException($"{age.TotalSeconds:0} s passed between the decision and its call: looking again");
+    }
+
+    /// <summary>An index that was created after the poll began is not protected, so that time is bounded.</summary>
+    private void RequireRecentPoll(ClusterSnapshot cluster)
+    {
+        var age = world.Clock.Now - cluster.At;
+        if (age > policy.MaxReadAge)
+            throw new TransientPortException($"the last poll began {age.TotalSeconds:0} s ago, so it is repeated before the stop");
     }
 
     /// <summary>No rule protects a slot that is stopped as out of the cluster, so its node has the last word on whether it is.</summary>
@@ -287,7 +282,7 @@ internal sealed partial class RollActions(RollWorld world, Policy policy)
 
     private async ValueTask UnsuppressAsync(ClusterSnapshot cluster)
     {
-        Memory = Memory with { StuckSince = null };
+        Memory = Memory with { StuckSince = null, DrainedEarly = default, PreparedAt = null };
         await Task.WhenAll(
             cluster.ShutdownRecords.Where(record => record.IsOurs)
                 .Select(record => world.Elasticsearch.DeleteShutdownRecordAsync(record.NodeId, CancellationToken.None).AsTask()));

@@ -64,6 +64,7 @@ public sealed class RollDriver(RollWorld world, Policy policy)
         catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
         {
             if (_last is null) throw new RollCancelledException("cancelled before anything was done");
+            await PutBackAfterCancelAsync();
             _last = await _actions.ObserveAsync(Reads.Both, CancellationToken.None);
             throw new RollCancelledException(WhereItStands.Say(_last, _actions.Goal, policy));
         }
@@ -149,8 +150,24 @@ public sealed class RollDriver(RollWorld world, Policy policy)
     private async ValueTask<Decision> EndAsync(Decision end)
     {
         // Whoever took the lock cleans up with everything else.
-        var triesLeft = end.Why?.Name == HaltReason.LockLostName || FoundNothingToDo(end) ? 0 : CleaningTries;
-        for (; triesLeft > 0; triesLeft--)
+        var cleansUp = end.Why?.Name != HaltReason.LockLostName && !FoundNothingToDo(end);
+        if (cleansUp && await CleanUpAsync() is { } lost) return lost;
+
+        _last = await _actions.NoteEndAsync(_last, end);
+        return end;
+    }
+
+    /// <summary>Nodes that have not been stopped must not stay out of the load balancer until somebody runs the command again.</summary>
+    private async ValueTask PutBackAfterCancelAsync()
+    {
+        var isDraining = !_actions.Memory.DrainedEarly.IsEmpty || _lastTold is { For: WaitFor.Balancer };
+        if (isDraining) await CleanUpAsync(isLockInDoubt: true);
+    }
+
+    /// <returns>The end of a run that has lost its lock; otherwise null.</returns>
+    private async ValueTask<Decision?> CleanUpAsync(bool isLockInDoubt = false)
+    {
+        for (var triesLeft = CleaningTries; triesLeft > 0; triesLeft--)
         {
             try
             {
@@ -158,7 +175,7 @@ public sealed class RollDriver(RollWorld world, Policy policy)
                 if (Decider.CleanUp(observed, _actions.Goal, policy) is not { } cleaning) break;
 
                 // A poll that times out can outlast the lock, and the records may be another runner's by then.
-                if (observed.Cluster.Unread is not null && await FindLockLostAsync(cleaning) is { } lost) return lost;
+                if ((isLockInDoubt || observed.Cluster.Unread is not null) && await FindLockLostAsync(cleaning) is { } lost) return lost;
 
                 await _actions.DoAsync(observed, cleaning);
             }
@@ -173,8 +190,7 @@ public sealed class RollDriver(RollWorld world, Policy policy)
                 break;
             }
         }
-        _last = await _actions.NoteEndAsync(_last, end);
-        return end;
+        return null;
     }
 
     /// <summary>Such a roll has just observed the cluster, and has changed nothing since.</summary>
@@ -198,7 +214,7 @@ public sealed class RollDriver(RollWorld world, Policy policy)
 
     private async Task WaitAsync(Decision decision, CancellationToken cancellation)
     {
-        if (decision.Why is { AwaitsWork: true } why) await _actions.WatchWorkAsync(why, cancellation);
+        await _actions.WatchWorkAsync(_last, decision, cancellation);
         await world.Clock.Delay(PauseOf(decision), cancellation);
     }
 

@@ -11,8 +11,8 @@ internal sealed class WorkWatch(RollWorld world)
     /// <summary>The question goes to every data node, and most waits are over before it is asked.</summary>
     private static readonly TimeSpan LookEvery = TimeSpan.FromMinutes(1);
 
-    /// <summary>A failed read in between begins no new wait. Another reason does, and so does an action.</summary>
-    private (string Reason, DateTimeOffset LastActionAt) _wait;
+    /// <summary>A failed read in between begins no new wait. Another reason does, and so do an action and an awaited backup.</summary>
+    private (string Reason, DateTimeOffset LastActionAt, string? Backup, bool FoundNoGap) _wait;
     private Dictionary<string, WorkDone>? _done;
     private DateTimeOffset _lookedAt;
     private CopyMeter _meter = new(world.Clock);
@@ -21,7 +21,7 @@ internal sealed class WorkWatch(RollWorld world)
     public async ValueTask<RollMemory> NoteAsync(Finding why, RollMemory memory, ClusterSnapshot cluster, CancellationToken cancellation)
     {
         var now = world.Clock.Now;
-        var wait = (why.Name, memory.LastActionAt);
+        var wait = (why.Name, memory.LastActionAt, memory.AwaitedBackup, memory.FoundNoGap);
         if (_wait != wait) (_wait, _done, _lookedAt, _meter) = (wait, null, now, new(world.Clock));
         if (now - _lookedAt < LookEvery) return memory;
 

@@ -85,6 +85,12 @@ public sealed record ClusterSnapshot
     /// <summary>The shards that a running snapshot has not saved yet. Null when that is not known, so it may be any.</summary>
     internal IReadOnlySet<(string Index, int Number)>? Unsaved { get; init; }
 
+    /// <summary>The running snapshots of the second repository that have lost no shard, the oldest first.</summary>
+    internal ImmutableArray<string> Backups { get; init; } = [];
+
+    /// <summary>Like <see cref="Unsaved"/>, but for all repositories except the second one.</summary>
+    internal IReadOnlySet<(string Index, int Number)>? UnsavedWithoutBackups { get; init; }
+
     /// <summary>Indices in an ILM shrink step.</summary>
     public ImmutableArray<string> Shrinking { get; init; } = [];
 
@@ -167,7 +173,7 @@ public sealed record ShardView
     /// <summary>Of a searchable snapshot: its data is in the repository, so it needs no replica.</summary>
     public bool IsMounted { get; init; }
 
-    /// <summary>Size of its largest copy.</summary>
+    /// <summary>Size of its largest copy. It is read only for a reshaping.</summary>
     public long Bytes { get; init; }
 
     /// <summary>The index's <c>_tier_preference</c>, in order; empty when any data node will do.</summary>

@@ -62,14 +62,32 @@ public sealed record RollMemory
     /// <summary>The moves of replicas whose source this run has stopped with the open set.</summary>
     internal ImmutableHashSet<Arrival> Outlasting { get; init; } = [];
 
-    /// <summary>When this run last cancelled moves.</summary>
-    internal DateTimeOffset CancelledAt { get; init; }
+    /// <summary>The last step of this run was to cancel moves.</summary>
+    internal bool HasCancelled { get; init; }
+
+    /// <summary>What each shard's recoveries must still copy. It is null unless it was read just before this poll.</summary>
+    internal IReadOnlyDictionary<string, long>? BytesLeft { get; init; }
+
+    /// <summary>The first backup that ran while this run waited for snapshots, since its last stop.</summary>
+    internal string? AwaitedBackup { get; init; }
+
+    /// <summary>That backup has ended and the next one has begun, without a gap in which a set could stop.</summary>
+    internal bool FoundNoGap { get; init; }
 
     /// <summary>Since when the cluster is yellow and nothing moves, although every node is there; null when that is not so.</summary>
     internal DateTimeOffset? StuckSince { get; init; }
 
     /// <summary>Since when the open set has all its restart records; null when this run did not make them.</summary>
     public DateTimeOffset? PreparedAt { get; init; }
+
+    /// <summary>The slots that got their restart records before their set was opened, at <see cref="PreparedAt"/>.</summary>
+    internal SlotSet DrainedEarly { get; init; }
+
+    /// <summary>That was tried since the last set was opened.</summary>
+    internal bool HasDrainedEarly { get; init; }
+
+    /// <summary>When this run last put such slots back into the load balancer.</summary>
+    internal DateTimeOffset PutBackAt { get; init; }
 
     /// <summary>When this run chose the open set; MinValue when another run did.</summary>
     public DateTimeOffset OpenedAt { get; init; }

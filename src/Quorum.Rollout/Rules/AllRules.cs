@@ -99,7 +99,7 @@ public static class AllRules
             CopyRules.WaitForActiveShards),
         new("disk-low-watermark", "a data disk is above the low watermark", NoWait, NodeRules.DiskLowWatermark),
         new(
-            "no-snapshot-running",
+            WorkRules.SnapshotName,
             "a running snapshot has not yet saved a primary in the set (not checked by `Rollback`)",
             BackgroundWork,
             WorkRules.NoSnapshot)

@@ -44,7 +44,7 @@ internal static class ClusterRules
         }
         foreach (var shard in cluster.Shards)
         {
-            if (shard.Unassigned == 0 || OnlyOlderNodesAreFree(view, shard)) continue;
+            if (shard.Unassigned == 0 || OnlyOlderNodesAreFree(view, shard) || view.AwaitedByShrinks.ContainsKey(shard.Index)) continue;
             return new($"shard {shard} has an unassigned copy that a node could take", SeeWhy(shard, primary: false));
         }
         // Yellow without an unassigned copy in the table: the two reads are of different moments.
@@ -116,7 +116,7 @@ internal static class ClusterRules
     private static string SeeWhy(ShardView shard, bool primary) => $"see why: {ExplainAllocation(shard, primary)}; then run again";
 
     /// <summary>No node of the shard's tier is new enough and in a zone without a copy.</summary>
-    private static bool OnlyOlderNodesAreFree(RollView view, ShardView shard)
+    public static bool OnlyOlderNodesAreFree(RollView view, ShardView shard)
     {
         if (shard.PrimarySlot < 0) return false;
         var nodes = view.Cluster.Nodes;

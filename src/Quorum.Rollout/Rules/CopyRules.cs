@@ -23,10 +23,16 @@ internal static class CopyRules
 
             return new(
                 $"shard {shard} has no started copy outside the set: it is on {view.Goal.Names(shard.Placed)}",
-                $"let its replica start in another zone: {ExplainAllocation(shard, primary: false)}; then run again");
+                $"{HowToGetAReplica(view, shard)}; then run again");
         }
         return null;
     }
+
+    /// <summary>If ILM pins an index to an old node during a stop, that node can be left with the only copy of a shard.</summary>
+    private static string HowToGetAReplica(RollView view, ShardView shard) => view.AwaitedByShrinks.ContainsKey(shard.Index)
+        ? "move the shrink of its index to a node of its tier that has the new version (GET /_cat/nodes?full_id=true&h=id,name,version): "
+            + $$"""PUT /{{shard.Index}}/_settings {"index.routing.allocation.require._id":"ID"}"""
+        : $"let its replica start in another zone: {ExplainAllocation(shard, primary: false)}";
 
     /// <summary>
     /// An index without replicas is away as long as its node is: that must be somebody's decision. It is asked for before the first stop,
@@ -35,16 +41,30 @@ internal static class CopyRules
     public static Obstacle? ZeroReplicas(RollView view, SlotSet set)
     {
         var restarting = view.Record.SetsDone == 0 && view.CanBeRefusedWhole ? set | view.Outdated : set;
+        Obstacle? passing = null;
         foreach (var shard in view.Cluster.Shards)
         {
             if (!shard.LacksReplica || !shard.Touches(restarting)) continue;
+            if (IlmWork.IsBeingBuilt(view.Cluster, shard.Index))
+            {
+                if (shard.Touches(set)) passing ??= BeingBuilt(view, shard);
+                continue;
+            }
+
             var indices = view.Cluster.Shards.Where(each => each.LacksReplica).Select(each => each.Index).Distinct();
             return new(
                 $"shard {shard} on {view.Goal.Names(shard.Placed)} has no replica (indices without replicas: {string.Join(", ", indices)})",
                 $$"""PUT /{{shard.Index}}/_settings {"index.number_of_replicas":1}; {{OrSkip(ZeroReplicasName)}}""");
         }
-        return null;
+        return passing;
     }
+
+    private static Obstacle BeingBuilt(RollView view, ShardView shard) => new(
+        $"Elasticsearch is still building {shard.Index}, whose only copy of shard {shard.Number} is on {view.Goal.Names(shard.Placed)}",
+        $$"""wait for it, or give it a replica: PUT /{{shard.Index}}/_settings {"index.number_of_replicas":1}; then run again""")
+    {
+        IsPassing = true,
+    };
 
     /// <summary>An index that demands more active copies than are left refuses writes until the set is back.</summary>
     public static Obstacle? WaitForActiveShards(RollView view, SlotSet set)

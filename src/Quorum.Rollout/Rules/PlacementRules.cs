@@ -67,7 +67,7 @@ internal static class PlacementRules
             if (!matters(shards, (view.Goal.All - admitted) | crowded)) continue;
 
             var cramped = TooFewPlaces(view, shards, tier, admitted);
-            if (cramped is not null) return cramped;
+            if (cramped is not null && !view.AwaitedByShrinks.ContainsKey(index.Key)) return cramped;
         }
 
         return null;

@@ -6,6 +6,8 @@ namespace Quorum.Rollout.Rules;
 /// <summary>Protects Elasticsearch's long work from a stop. Work on other slots is no reason to wait.</summary>
 internal static class WorkRules
 {
+    public const string SnapshotName = "no-snapshot-running";
+
     /// <summary>
     /// A snapshot reads each shard from its primary. If that node stops first, the snapshot lacks the shard. A person who asks for a
     /// rollback has a cluster in trouble, so that does not wait.
@@ -16,7 +18,7 @@ internal static class WorkRules
         if (cluster.SnapshotsInFlight == 0 || view.Policy.TakesBack) return null;
 
         var text = $"{Count(cluster.SnapshotsInFlight, "snapshot")} running";
-        if (cluster.Unsaved is { } unsaved)
+        if ((view.Memory.FoundNoGap ? cluster.UnsavedWithoutBackups : cluster.Unsaved) is { } unsaved)
         {
             var needed = set.Where(slot => HasUnsavedPrimary(cluster, unsaved, SlotSet.Of(slot)));
             if (needed.IsEmpty) return null;
@@ -24,7 +26,18 @@ internal static class WorkRules
             text += $", with primaries still to save on {view.Goal.Names(needed)}";
         }
 
-        return new(text, $"wait for it: GET /_snapshot/_status; {OrSkip("no-snapshot-running")}");
+        return new(text, $"wait for it: GET /_snapshot/_status; {OrSkip(SnapshotName)}");
+    }
+
+    /// <summary>
+    /// The snapshots of two repositories can overlap for ever. So each set lets one backup finish, and may interrupt the next one.
+    /// </summary>
+    public static RollMemory NoteBackups(RollMemory memory, ClusterSnapshot cluster)
+    {
+        if (cluster.Backups.IsEmpty) return memory;
+
+        var awaited = memory.AwaitedBackup ?? cluster.Backups[0];
+        return memory with { AwaitedBackup = awaited, FoundNoGap = !cluster.Backups.Contains(awaited) };
     }
 
     /// <summary>A shrink needs a copy of each shard of its index on one node.</summary>
@@ -33,7 +46,8 @@ internal static class WorkRules
         var cluster = view.Cluster;
         if (cluster.Shrinking.IsEmpty) return null;
 
-        var shard = cluster.Shards.FirstOrDefault(each => each.Touches(set) && cluster.Shrinking.Contains(each.Index));
+        var shard = cluster.Shards.FirstOrDefault(each =>
+            cluster.Shrinking.Contains(each.Index) && each.Touches(set - view.AwaitedByShrinks.GetValueOrDefault(each.Index)));
         if (shard is null) return null;
 
         return new($"ILM is shrinking {shard.Index}", $"wait for it: GET /{shard.Index}/_ilm/explain; {OrSkip("no-ilm-shrink")}");

@@ -24,7 +24,7 @@ namespace Quorum.Roll;
 /// </summary>
 internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluster)
 {
-    private static readonly ProofOptions Proof = new() { GreenWithin = TimeSpan.FromSeconds(60) };
+    private static readonly ProofOptions Proof = new() { GreenWithin = TimeSpan.FromSeconds(60), MayBeginYellow = true };
 
     private readonly ProofSteps _steps = new(context.Clock);
     private ClusterStatus? _before;
@@ -152,6 +152,9 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
             report = history.Report();
             if (report is not null) context.Artifacts.WriteText("roll.json", report.ToJson() + "\n");
 
+            if (history.Rolls is [.., { End: RollEnd.Halted or RollEnd.RolledBack } failed])
+                await ReplaceCutSnapshotsAsync(failed, progress, cancellation);
+
             RequireInTime(history);
             if (report is null || history.Halt is not null) throw await instances.ExplainAsync(history.Halt!, cancellation);
 
@@ -169,8 +172,8 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
             var outcome = WithProof(history.Outcome(stage, goal, report), proved);
             if (report.Touched.Count > 0 || history.Rolls[^1].Policy.TakesBack)
             {
-                var snapshots = await cluster.SnapshotsAsync(ClusterUse.Deploy, cancellation);
-                outcome = await new CutSnapshot(snapshots).ReplaceAsync(outcome, progress, cancellation);
+                foreach (var snapshots in await cluster.RepositoriesAsync(ClusterUse.Deploy, cancellation))
+                    outcome = await new CutSnapshot(snapshots).ReplaceAsync(outcome, progress, cancellation);
             }
 
             // Without a master before, the nodes have started at once.
@@ -192,6 +195,23 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
         finally
         {
             if (_proof is not null) await _proof.DisposeAsync();
+        }
+    }
+
+    private async Task ReplaceCutSnapshotsAsync(RollResult failed, IProgress<StageProgress> progress, CancellationToken cancellation)
+    {
+        var canBeSaved = failed.Last.Cluster is { Unread: null, Health: not HealthStatus.Red };
+        if (!canBeSaved || failed.Record.TouchedSlots.IsEmpty) return;
+
+        try
+        {
+            foreach (var snapshots in await cluster.RepositoriesAsync(ClusterUse.Deploy, cancellation))
+                await new CutSnapshot(snapshots).BeginAnotherAsync(progress, cancellation);
+        }
+        catch (Exception failure) when (failure is not OperationCanceledException)
+        {
+            // Nothing may hide why the roll has failed.
+            progress.Report(new("snapshots", "not checked for missing shards", Detail: failure.Message));
         }
     }
 

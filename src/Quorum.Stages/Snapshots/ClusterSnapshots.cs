@@ -120,7 +120,11 @@ public sealed class ClusterSnapshots(ElasticsearchClient client, RepositoryGoal 
     /// <exception cref="StageException">The snapshot failed, or stood still for too long.</exception>
     public async Task<SnapshotInfo> TakeAsync(
         string why, string? indices, IProgress<StageProgress> progress, CancellationToken cancellation,
-        Dictionary<string, string?>? notes = null)
+        Dictionary<string, string?>? notes = null) =>
+        await FollowAsync(await BeginAsync(why, indices, notes, cancellation), progress, cancellation);
+
+    /// <returns>The snapshot's name.</returns>
+    internal async Task<string> BeginAsync(string why, string? indices, Dictionary<string, string?>? notes, CancellationToken cancellation)
     {
         var name = string.Create(CultureInfo.InvariantCulture, $"quorum-{why}-{clock.Now.UtcDateTime:yyyyMMdd-HHmmss-fff}");
         try
@@ -136,7 +140,7 @@ public sealed class ClusterSnapshots(ElasticsearchClient client, RepositoryGoal 
             throw NotTaken(name, e);
         }
 
-        return await FollowAsync(name, progress, cancellation);
+        return name;
     }
 
     /// <summary>Takes a snapshot of everything. If an interrupted run has begun one for the same reason, it follows that instead.</summary>

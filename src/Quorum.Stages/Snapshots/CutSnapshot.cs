@@ -4,11 +4,22 @@ using Quorum.Foundation;
 namespace Quorum.Snapshots;
 
 /// <summary>
-/// Makes up for a snapshot that a restart has cut short. A rollback waits for no snapshot, and any roll can meet one that began
-/// between its last look and its stop.
+/// Makes up for a snapshot that a restart has cut short. A rollback waits for no snapshot, a roll interrupts a backup when it finds no
+/// gap, and any snapshot can begin between the last poll and a stop.
 /// </summary>
 internal sealed class CutSnapshot(ClusterSnapshots snapshots)
 {
+    private const string Reason = "after-roll";
+
+    /// <summary>The roll has failed, and its report must not wait for a snapshot. Elasticsearch finishes it alone.</summary>
+    public async Task BeginAnotherAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
+    {
+        if (await snapshots.NewestIfPartialAsync(cancellation) is not { } cut) return;
+
+        var another = await snapshots.BeginAsync(Reason, indices: null, notes: null, cancellation);
+        progress.Report(new($"snapshot {cut}", $"lacks shards, so the snapshot {another} was begun"));
+    }
+
     /// <summary>The roll has succeeded, so a failure here is only a warning.</summary>
     public async Task<StageOutcome> ReplaceAsync(StageOutcome rolled, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
@@ -18,7 +29,7 @@ internal sealed class CutSnapshot(ClusterSnapshots snapshots)
             cut = await snapshots.NewestIfPartialAsync(cancellation);
             if (cut is null) return rolled;
 
-            var whole = await snapshots.TakeOrAdoptAsync("after-roll", progress, cancellation);
+            var whole = await snapshots.TakeOrAdoptAsync(Reason, progress, cancellation);
             return rolled.With(StageOutcome.Warning, $"snapshot {cut} lacks shards, so the whole snapshot {whole.Snapshot} was taken");
         }
         catch (Exception failure) when (failure is StageException or ElasticsearchException)

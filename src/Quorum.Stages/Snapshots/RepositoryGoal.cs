@@ -1,3 +1,4 @@
+using Quorum.Clients.Elasticsearch;
 using Quorum.Elasticsearch;
 using Quorum.Infra.Config;
 using Quorum.Provisioning;
@@ -16,7 +17,7 @@ public sealed record RepositoryGoal(string Name, string Type, IReadOnlyDictionar
     public const string DefaultName = "quorum";
 
     /// <summary>The second repository, in a bucket of another region or account.</summary>
-    internal const string BackupName = "quorum-backup";
+    internal const string BackupName = RunningSnapshot.BackupRepository;
 
     /// <summary>Nightly, kept for two weeks, but at least three, so that a week of failures does not remove the last ones.</summary>
     public static readonly SlmPolicyInfo Nightly = new(

@@ -30,7 +30,7 @@ internal sealed class SnapshotWatch(ElasticsearchClient client, IClock clock, IP
             var step = new StageProgress($"snapshot {name}", seen?.State.ToLowerInvariant() ?? "starting");
             if (isLong && seen is { IsRunning: true } && await RunningAsync(name, cancellation) is { } running)
             {
-                wait.NoteWork((running.Copied, running.Unsaved?.Count));
+                wait.NoteWork((running.Copied, running.Saved));
                 step = meter.Describe(step, running.Copied, running.Bytes);
             }
 
@@ -45,11 +45,11 @@ internal sealed class SnapshotWatch(ElasticsearchClient client, IClock clock, IP
             $"GET /_snapshot/{repository}/{name}/_status shows which shards; then {Advice.Snapshot}");
     }
 
-    private async Task<RunningSnapshot?> RunningAsync(string name, CancellationToken cancellation)
+    private async Task<SnapshotProgress?> RunningAsync(string name, CancellationToken cancellation)
     {
         try
         {
-            return (await client.RunningSnapshotsAsync(cancellation)).FirstOrDefault(each => each.Name == name);
+            return (await client.SnapshotProgressAsync(cancellation)).FirstOrDefault(each => each.Name == name);
         }
         catch (ElasticsearchException busy) when (busy.IsTemporary)
         {

@@ -170,6 +170,7 @@ internal sealed class ApiTour(RecordedCluster cluster)
         await SnapshotsEndAsync();
         await Call(() => Client.SnapshotsUnderWayAsync(default));
         await Call(() => Client.RunningSnapshotsAsync(default));
+        await Call(() => Client.SnapshotProgressAsync(default));
         await Call(() => Client.SnapshotHeadsAsync("backup", "first", default).ToListAsync().AsTask());
         await Call(() => Client.SnapshotHeadsSinceAsync("backup", DateTimeOffset.UnixEpoch, default));
         await Call(() => Client.ContentsOfAsync("backup", "first", default).ToListAsync().AsTask());
@@ -258,6 +259,7 @@ internal sealed class ApiTour(RecordedCluster cluster)
         await Call(() => Client.WhyUnassignedAsync(homeless, default));
         await Call(() => Client.SearchForShardAsync("crowded", 0, default));
         await Call(() => Client.IsReplicaThrottledAsync("crowded", 0, default));
+        await Call(() => Client.HasPlaceForReplicaAsync("crowded", 0, default));
         await Call(() => Client.ShardsOfAsync(["crowded"], default));
         await Call(() => Client.RoughCountsAsync(default));
         await Call(() => Client.RecoveriesAsync(default));

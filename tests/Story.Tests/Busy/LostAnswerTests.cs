@@ -5,7 +5,7 @@ namespace Quorum.Stories.Busy;
 /// <summary>A busy cluster carries out a request, but its answer does not arrive in time.</summary>
 public sealed class LostAnswerTests : Story
 {
-    private const string SlowestRead = "GET /_snapshot/_status";
+    private const string SlowestRead = "GET /_cluster/state/customs";
 
     [Theory]
     [InlineData(WriterProof.IndexPrefix)]

@@ -61,6 +61,8 @@ internal static class AllTrials
             new("first-deployment-small", "three nodes form one cluster; a second Deploy changes nothing", RollTests.FirstAsync),
             RollTests.Small,
             BusyClusterTests.Trial,
+            LongMoveTests.RecoveryTrial,
+            LongMoveTests.ProofTrial,
             RollTests.CarelessWithoutLogins,
             ShellConnectionTests.Trial,
             TunnelTests.Roll,

@@ -162,10 +162,11 @@ public sealed class BusyClusterTests : Story
         await MoveAsync(client);
 
         var working = work();
-        var (moves, isLimited) = (0, true);
+        var (moves, isLimited, isMoving) = (0, true, true);
         while (!working.IsCompleted)
         {
-            if (await MoveAsync(client)) moves++;
+            if (isMoving) isMoving = !await FinishMoveAfterRollAsync(client);
+            if (isMoving && await MoveAsync(client)) moves++;
             if (isLimited) isLimited = !await LiftLimitAfterAsync(snapshot, client);
             await Lab.PauseAsync();
         }
@@ -176,6 +177,25 @@ public sealed class BusyClusterTests : Story
         await Lab.SendAsync("DELETE", $"/_snapshot/quorum/{snapshot}");
         await Lab.SendAsync("DELETE", $"/{Saved}");
         return (result, state);
+    }
+
+    /// <summary>Elasticsearch saves no primary while it moves, so the snapshot after the roll would wait for the slow move.</summary>
+    /// <returns>False until that snapshot has begun.</returns>
+    private async Task<bool> FinishMoveAfterRollAsync(ElasticsearchClient client)
+    {
+        try
+        {
+            var running = await client.RunningSnapshotsAsync(Lab.Cancellation);
+            if (!running.Any(each => each.Name.StartsWith("quorum-after-roll-", StringComparison.Ordinal))) return false;
+
+            await SetAsync(RecoveryRate, null);
+            return true;
+        }
+        catch (ElasticsearchException)
+        {
+            // The node that was asked has just stopped.
+            return false;
+        }
     }
 
     /// <summary>The whole snapshot that follows a cut one would take half an hour at that rate.</summary>

@@ -5,6 +5,7 @@ using Quorum.Elasticsearch;
 using Quorum.Roll;
 using Quorum.Rollout;
 using Quorum.Rollout.Observing;
+using Quorum.Rollout.Rules;
 
 namespace Quorum.Cluster.Slots;
 
@@ -98,12 +99,9 @@ internal sealed class ClusterReader(
             MostPerNode = ShardTable.Limit(settings.Effective($"cluster.{ShardTable.MostPerNode}")),
             SnapshotsInFlight = (await snapshots).Count,
             Unsaved = Unsaved(await snapshots),
-            Shrinking =
-            [
-                .. (await lifecycle ?? [])
-                    .Where(step => step.Action == "shrink" && step.Step is not ("complete" or null))
-                    .Select(step => step.Index),
-            ],
+            Backups = [.. (await snapshots).Where(each => each is { IsBackup: true, HasFailures: false }).Select(each => each.Name)],
+            UnsavedWithoutBackups = Unsaved([.. (await snapshots).Where(each => !each.IsBackup)]),
+            Shrinking = [.. (await lifecycle ?? []).Where(each => IlmWork.IsShrinking(each.Action, each.Step)).Select(each => each.Index)],
         };
     }
 

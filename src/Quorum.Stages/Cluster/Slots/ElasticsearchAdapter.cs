@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Quorum.Clients.Elasticsearch;
 using Quorum.Cluster.Slots;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
@@ -20,10 +21,13 @@ public sealed class ElasticsearchAdapter(
 {
     private const string AllocationEnableName = "cluster.routing.allocation.enable";
 
+    private static readonly TimeSpan StatusPause = TimeSpan.FromMinutes(10);
+
     private readonly ConcurrentDictionary<string, int> _slotOfId = new(StringComparer.Ordinal);
     private readonly ShardTable _table = new();
     private IReadOnlyList<Uri> _nodes = [];
     private ElasticsearchClient? _client;
+    private DateTimeOffset _statusFailedAt;
 
     /// <summary>Null for a plain roll.</summary>
     internal ShardNeeds? Needs { get; init; }
@@ -116,9 +120,28 @@ public sealed class ElasticsearchAdapter(
             await Task.WhenAll(recoveries, snapshots);
             foreach (var each in await recoveries)
                 work.Add((each.ShardName, new(each.BytesRecovered, each.Bytes, each.TranslogOpsRecovered)));
-            foreach (var each in await snapshots) work.Add((each.Name, new(each.Copied, each.Bytes)));
+            foreach (var each in await snapshots) work.Add((each.Name, new(0, 0, each.Saved)));
+            foreach (var each in await ProgressOfAsync(await snapshots, client, cancellation))
+                work.Add((each.Name, new(each.Copied, each.Bytes)));
         });
         return work.AggregateBy(each => each.Name, default(WorkDone), (sum, each) => sum.Plus(each.Done)).ToDictionary();
+    }
+
+    /// <summary>After a timeout the request is left out for a while, and only finished shards count as progress.</summary>
+    private async Task<IReadOnlyList<SnapshotProgress>> ProgressOfAsync(
+        IReadOnlyList<RunningSnapshot> running, ElasticsearchClient client, CancellationToken cancellation)
+    {
+        if (running is [] || clock.Now - _statusFailedAt < StatusPause) return [];
+
+        try
+        {
+            return await client.SnapshotProgressAsync(cancellation);
+        }
+        catch (ElasticsearchException slow) when (slow.IsTemporary)
+        {
+            _statusFailedAt = clock.Now;
+            return [];
+        }
     }
 
     /// <summary>Makes a call on the nodes that were read last, with the exceptions of a port.</summary>

@@ -51,9 +51,10 @@ internal static class EveryCopy
     }
 
     /// <summary>A replica that waits for its turn behind other recoveries is waited for as long as those copy bytes.</summary>
+    /// <param name="orQueued">A replica that is on its way, or only waits for its turn, is not waited for.</param>
     /// <returns>False when the index is not green within the time.</returns>
     internal static async Task<bool> GreenAsync(
-        ElasticsearchClient client, string index, TimeSpan within, IClock clock, CancellationToken cancellation)
+        ElasticsearchClient client, string index, TimeSpan within, IClock clock, CancellationToken cancellation, bool orQueued = false)
     {
         var wait = new Wait($"the index {index} to be green", within, Pause, clock);
         ElasticsearchException? last = null;
@@ -64,6 +65,7 @@ internal static class EveryCopy
                 last = null;
                 var health = await client.WaitAsync(Green, within < Slice ? within : Slice, cancellation, index);
                 if (health is { Status: HealthStatus.Green, TimedOut: false }) return true;
+                if (orQueued && await IsQueuedAsync(client, index, health, cancellation)) return true;
 
                 var lacksItsReplica = health is { Status: HealthStatus.Yellow, UnassignedShards: > 0 };
                 if (lacksItsReplica && await client.IsReplicaThrottledAsync(index, shard: 0, cancellation))
@@ -78,4 +80,8 @@ internal static class EveryCopy
 
         return last is null ? false : throw last;
     }
+
+    private static async Task<bool> IsQueuedAsync(
+        ElasticsearchClient client, string index, ClusterHealth health, CancellationToken cancellation) =>
+        health.ActiveShards > 0 && (health.UnassignedShards == 0 || await client.HasPlaceForReplicaAsync(index, shard: 0, cancellation));
 }

@@ -31,6 +31,9 @@ public sealed record ProofOptions
 
     /// <summary>The times that do not count as a client's wait. It is null where the clients use no tunnel.</summary>
     internal TunnelOutages? Outages { get; init; }
+
+    /// <summary>The proof may begin while its replicas queue, because the caller stops no node before they have started.</summary>
+    internal bool MayBeginYellow { get; init; }
 }
 
 /// <summary>Writes and reads through different nodes while the cluster changes, and afterwards reads every id from every copy.</summary>
@@ -206,7 +209,7 @@ public sealed partial class WriterProof : IAsyncDisposable
         await Task.WhenAll(_indices.Select(index => TestIndex.CreateAsync(_client, index, nodes, cancellation)));
         foreach (var index in _indices)
         {
-            if (!await EveryCopy.GreenAsync(_client, index, _options.GreenWithin, _clock, cancellation))
+            if (!await EveryCopy.GreenAsync(_client, index, _options.GreenWithin, _clock, cancellation, _options.MayBeginYellow))
                 throw new StageException(
                     $"The index of the write proof, {index}, was not green within {_options.GreenWithin.TotalSeconds:0} s.",
                     "GET /_cluster/allocation/explain says why");

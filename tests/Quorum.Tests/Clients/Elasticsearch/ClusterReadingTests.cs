@@ -30,7 +30,7 @@ public sealed class ClusterReadingTests : IDisposable
         ["/_cluster/state/metadata/.*"] = new { },
         ["/_cat/master"] = new[] { new { node = "es-a1" } },
         ["/_cat/shards"] = new[] { new { index = "logs", shard = 0, prirep = "p", state = "STARTED", node = "es-a1", id = "n0" } },
-        ["/_snapshot/_status"] = new { snapshots = Array.Empty<object>() },
+        ["/_cluster/state/customs"] = new { },
         [Nodes] = NodeWith("data"),
         [Layout] = State(1),
         [Latest] = State(1),

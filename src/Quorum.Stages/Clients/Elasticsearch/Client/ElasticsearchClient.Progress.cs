@@ -5,8 +5,13 @@ namespace Quorum.Elasticsearch;
 // How far snapshots and recoveries have come.
 public sealed partial class ElasticsearchClient
 {
-    private const string RunningSnapshotsPath = "/_snapshot/_status?filter_path=snapshots.snapshot,snapshots.repository"
-        + ",snapshots.stats.incremental,snapshots.stats.processed,snapshots.indices.*.shards.*.stage";
+    private const string EachEntry = "snapshots.snapshots";
+
+    private const string RunningSnapshotsPath = $"/_cluster/state/customs?filter_path={EachEntry}.snapshot,{EachEntry}.repository"
+        + $",{EachEntry}.shards.index.index_name,{EachEntry}.shards.shard,{EachEntry}.shards.state";
+
+    private const string SnapshotProgressPath = "/_snapshot/_status?filter_path=snapshots.snapshot"
+        + ",snapshots.stats.incremental,snapshots.stats.processed,snapshots.shards_stats.done";
 
     private const string RecoveriesPath =
         "/_cat/recovery?format=json&active_only=true&bytes=b&h=index,shard,bytes,bytes_recovered,translog_ops_recovered";
@@ -20,36 +25,63 @@ public sealed partial class ElasticsearchClient
 
     internal async Task<IReadOnlyList<RunningSnapshot>> RunningSnapshotsAsync(CancellationToken cancellation)
     {
-        var wire = await GetIfKnownAsync<WireStatuses>(RunningSnapshotsPath, cancellation);
-        return [.. (wire?.Snapshots ?? []).Select(Running)];
+        var wire = await GetAsync<WireCustoms>(RunningSnapshotsPath, cancellation);
+        return [.. (wire.Snapshots?.Snapshots ?? []).Select(Running)];
+    }
+
+    /// <summary>
+    /// No decision may depend on this. On 8.19 it reads the repository for each saved shard whose node has restarted, and can time out.
+    /// </summary>
+    internal async Task<IReadOnlyList<SnapshotProgress>> SnapshotProgressAsync(CancellationToken cancellation)
+    {
+        var wire = await GetIfKnownAsync<WireStatuses>(SnapshotProgressPath, cancellation);
+        return [.. (wire?.Snapshots ?? []).Select(ProgressOf)];
     }
 
     internal async Task<IReadOnlyList<RunningRecovery>> RecoveriesAsync(CancellationToken cancellation) =>
         await GetAsync<List<RunningRecovery>>(RecoveriesPath, cancellation);
 
-    private static RunningSnapshot Running(WireStatus status)
+    private static RunningSnapshot Running(WireEntry entry)
+    {
+        var shards = entry.Shards ?? [];
+        var unsaved = shards.Where(shard => !shard.IsSaved && !shard.HasFailed).Select(shard => (shard.Index.IndexName, shard.Shard));
+        return new(entry.Repository, entry.Snapshot, entry.Shards is null ? null : [.. unsaved], shards.Count(shard => shard.IsSaved))
+        {
+            HasFailures = shards.Exists(shard => shard.HasFailed),
+        };
+    }
+
+    private static SnapshotProgress ProgressOf(WireStatus status)
     {
         var bytes = status.Stats?.Incremental?.SizeInBytes ?? 0;
 
         // Elasticsearch leaves this out once every file is copied.
         var copied = status.Stats?.Processed?.SizeInBytes ?? bytes;
-        var unsaved = status.Indices?.SelectMany(index => index.Value.Shards
-            .Where(shard => shard.Value.Stage is not ("DONE" or "FAILURE"))
-            .Select(shard => (index.Key, ParseNumber(shard.Key))));
-        var stages = (status.Indices ?? []).Values.SelectMany(index => index.Shards.Values).Select(shard => shard.Stage);
-        return new(status.Repository, status.Snapshot, bytes, copied, unsaved?.ToList()) { HasFailures = stages.Contains("FAILURE") };
+        return new(status.Snapshot, bytes, copied, status.ShardsStats?.Done ?? 0);
     }
+
+    private sealed record WireCustoms(WireEntries? Snapshots = null);
+
+    private sealed record WireEntries(List<WireEntry>? Snapshots = null);
+
+    private sealed record WireEntry(string Snapshot, string Repository, List<WireSavedShard>? Shards = null);
+
+    private sealed record WireSavedShard(WireSavedIndex Index, int Shard, string State)
+    {
+        public bool IsSaved => State == "SUCCESS";
+
+        public bool HasFailed => State is "FAILED" or "ABORTED" or "MISSING";
+    }
+
+    private sealed record WireSavedIndex(string IndexName);
 
     private sealed record WireStatuses(List<WireStatus>? Snapshots = null);
 
-    private sealed record WireStatus(
-        string Snapshot, string Repository, WireCopying? Stats = null, Dictionary<string, WireSavedIndex>? Indices = null);
+    private sealed record WireStatus(string Snapshot, WireCopying? Stats = null, WireShardsDone? ShardsStats = null);
 
     private sealed record WireCopying(WireFiles? Incremental = null, WireFiles? Processed = null);
 
     private sealed record WireFiles(long SizeInBytes);
 
-    private sealed record WireSavedIndex(Dictionary<string, WireSavedShard> Shards);
-
-    private sealed record WireSavedShard(string Stage);
+    private sealed record WireShardsDone(int Done);
 }

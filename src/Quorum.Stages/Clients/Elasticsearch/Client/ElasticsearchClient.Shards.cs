@@ -29,6 +29,10 @@ public sealed partial class ElasticsearchClient
     internal async Task<bool> IsReplicaThrottledAsync(string index, int shard, CancellationToken cancellation) =>
         $"{(await ExplainAsync(index, shard, primary: false, cancellation))["can_allocate"]}" == "throttled";
 
+    /// <summary>A replica can wait for the node that the balancer has chosen, although another node could take it now.</summary>
+    internal async Task<bool> HasPlaceForReplicaAsync(string index, int shard, CancellationToken cancellation) =>
+        $"{(await ExplainAsync(index, shard, primary: false, cancellation))["can_allocate"]}" is "throttled" or "yes";
+
     /// <returns>The name of a node that has readable files of the shard; null when none has.</returns>
     private static string? HolderOfACopy(JsonObject explanation)
     {

@@ -1,0 +1,84 @@
+using Quorum.Models.Kernel;
+
+namespace Quorum.Models.Elasticsearch;
+
+/// <summary>
+/// Runs one ILM action that builds a new index from an old one. Only the steps that wait or change the routing table are modelled.
+/// </summary>
+public sealed class LifecycleAction(ClusterModel model, EventQueue queue, IndexState source)
+{
+    public const string Pin = "index.routing.allocation.require._id";
+
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(5);
+
+    /// <summary>The size of the index that it builds.</summary>
+    public long TargetBytes { get; init; }
+
+    public bool IsDone { get; private set; }
+
+    private ElasticsearchNode Master => model.Cluster!.Master!;
+
+    /// <summary>Gathers a copy of each shard on one node. The source stays pinned until every copy of the target has started.</summary>
+    public void Shrink(string nodeId) => Run("shrink", ShrinkSteps(nodeId).GetEnumerator());
+
+    /// <summary>The target gets its replicas only when it is complete.</summary>
+    public void Downsample(TimeSpan duration) => Run("downsample", DownsampleSteps(duration).GetEnumerator());
+
+    /// <summary>From 9.2, a clone without replicas is merged for a searchable snapshot. The snapshot and its mount are left out.</summary>
+    public void MergeClone(TimeSpan duration) => Run("searchable_snapshot", MergeSteps(duration).GetEnumerator());
+
+    private IEnumerable<string> ShrinkSteps(string nodeId)
+    {
+        Set(source, Pin, nodeId);
+        while (!source.Shards.All(IsGathered)) yield return "check-shrink-allocation";
+
+        // The first recovery links the source's files, so it happens on their node.
+        var target = Create("shrink-x7k2", source.Replicas, new() { [Pin] = source.Settings[Pin] });
+        while (!target.Shards[0].Primary.Active) yield return "shrunk-shards-allocated";
+
+        Set(target, Pin, null);
+        while (target.Shards[0].ActiveCopies <= target.Replicas) yield return "shrunk-shards-allocated";
+
+        model.DeleteIndex(Master, source.Name);
+
+        bool IsGathered(ShardGroup shard) =>
+            shard.Copies.Exists(copy => copy.State == CopyState.Started && copy.Node!.Id == source.Settings[Pin]);
+    }
+
+    private IEnumerable<string> DownsampleSteps(TimeSpan duration)
+    {
+        var target = Create("downsample-1h", replicas: 0);
+        var end = queue.Now + duration;
+        while (queue.Now < end || !target.Shards[0].Primary.Active) yield return "rollup";
+
+        Set(target, "index.number_of_replicas", $"{source.Replicas}");
+        model.DeleteIndex(Master, source.Name);
+    }
+
+    private IEnumerable<string> MergeSteps(TimeSpan duration)
+    {
+        var clone = Create("fm-clone-x7k2", replicas: 0);
+        var end = queue.Now + duration;
+        while (queue.Now < end) yield return "forcemerge";
+
+        model.DeleteIndex(Master, clone.Name);
+        model.DeleteIndex(Master, source.Name);
+    }
+
+    private void Run(string action, IEnumerator<string> steps)
+    {
+        if (model.Cluster is { Master: { } master } state && model.HasMaster(master) && model.CanCommit(state))
+        {
+            IsDone = !steps.MoveNext();
+            source.LifecycleStep = IsDone ? null : (action, steps.Current);
+        }
+
+        if (!IsDone) queue.After(PollInterval, () => Run(action, steps));
+    }
+
+    private IndexState Create(string prefix, int replicas, Dictionary<string, string>? settings = null) =>
+        model.CreateIndex(Master, $"{prefix}-{source.Name}", shards: 1, replicas, settings, TargetBytes)!;
+
+    private void Set(IndexState index, string setting, string? value) =>
+        model.PutIndexSettings(Master, index, new Dictionary<string, string?> { [setting] = value });
+}

@@ -1,0 +1,53 @@
+using Quorum.Models.Elasticsearch;
+using Quorum.Models.Kernel;
+using Quorum.Rehearsal.World;
+
+namespace Quorum.Rehearsal.Faults;
+
+/// <summary>A data stream that rolls over, and the lifecycle policy that works on its former write index.</summary>
+internal sealed class Rollovers(SimWorld world, bool hasLifecycle)
+{
+    private const string Prefix = "stream-";
+    private const long TargetBytes = 128L << 20;
+
+    private readonly SeededRandom _random = world.Random.Fork("rollovers");
+    private LifecycleAction? _action;
+    private IndexState? _written;
+    private int _generation;
+
+    public static bool IsOfTheStream(IndexState index) => index.Name.StartsWith(Prefix, StringComparison.Ordinal);
+
+    public void RollOver()
+    {
+        if (world.Search.Cluster is not { Master: { } master } state || _action is { IsDone: false }) return;
+
+        var former = _written;
+        if (world.Search.CreateIndex(master, $"{Prefix}{++_generation}", shards: 2) is not { } created) return;
+
+        _written = created;
+        world.Trace?.Line($"weather: rollover to {created.Name}");
+        var expired = state.Indices.Where(index => index.Name.Contains(Prefix, StringComparison.Ordinal)).Except([former, created]);
+        foreach (var index in expired.ToList()) world.Search.DeleteIndex(master, index!.Name);
+
+        // ILM's step before these actions waits until every copy has started.
+        if (hasLifecycle && former is not null && former.Shards.All(shard => shard.ActiveCopies == shard.Copies.Count)) Age(former);
+    }
+
+    private void Age(IndexState index)
+    {
+        _action = new(world.Search, world.Queue, index) { TargetBytes = TargetBytes };
+        var duration = TimeSpan.FromSeconds(_random.Next(10, 120));
+        switch (_random.Next(3))
+        {
+            case 0: _action.Shrink(NodeForShrink(index).Id); break;
+            case 1: _action.Downsample(duration); break;
+            default: _action.MergeClone(duration); break;
+        }
+
+        world.Trace?.Line($"weather: ILM begins {index.LifecycleStep?.Action} of {index.Name}");
+    }
+
+    /// <summary>ILM chooses a node that can take a copy of every shard, so none that is older than a primary's.</summary>
+    private static ElasticsearchNode NodeForShrink(IndexState index) =>
+        index.Shards.Select(shard => shard.Primary.Target ?? shard.Primary.Node!).MaxBy(node => node.Version)!;
+}

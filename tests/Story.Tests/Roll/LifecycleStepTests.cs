@@ -1,0 +1,67 @@
+using Quorum.LocalCloud.Elasticsearch;
+using Quorum.Models.Elasticsearch;
+
+namespace Quorum.Stories.Roll;
+
+/// <summary>A roll waits for ILM only when its stop would do harm, and never for a step that waits for the roll.</summary>
+[Trait(Tier.Name, Tier.Ci)]
+public sealed class LifecycleStepTests : Story
+{
+    private const string Deploy = "Deploy --write-proof false";
+
+    private ClusterModel Model => Lab.World.Get<SimulatedNodes>().Model;
+
+    [Theory]
+    [InlineData("ERROR")]
+    [InlineData("check-not-write-index")]
+    public async Task DeployAndRollback_WhileAShrinkHasPinnedNothing_DoNotWait(string step)
+    {
+        (await CreateAsync()).LifecycleStep = ("shrink", step);
+        Lab.ConfigureRecovery("62mb");
+
+        foreach (var command in (string[])[Deploy, "Rollback"])
+        {
+            var run = await Lab.RunAsync(command, interruptAt: "no-ilm-shrink");
+            Assert.True(run.Succeeded, run.Output);
+        }
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public async Task Upgrade_WhileAShrinkWaitsForASecondUpgradedZone_FinishesBoth(int replicas)
+    {
+        var shrink = new LifecycleAction(Model, Lab.World.Queue, await CreateAsync(replicas));
+        Lab.Set("ElasticsearchVersion", "8.19.26");
+        await Lab.RunAsync(Deploy, interruptAt: "back, recovered");
+        Lab.World.Do(() => shrink.Shrink(Model.Cluster!.Nodes.MaxBy(node => node.Version)!.Id));
+
+        await Lab.MustAsync(Deploy);
+
+        Assert.True(shrink.IsDone);
+    }
+
+    [Theory]
+    [InlineData("downsample")]
+    [InlineData("fm-clone")]
+    public async Task Deploy_WhileIlmBuildsAnIndexWithoutReplicas_WaitsAndIsNeverRed(string kind)
+    {
+        var action = new LifecycleAction(Model, Lab.World.Queue, await CreateAsync());
+        Action<TimeSpan> begin = kind == "downsample" ? action.Downsample : action.MergeClone;
+        Lab.World.Do(() => begin(TimeSpan.FromSeconds(40)));
+        Lab.ConfigureRecovery("62mb");
+
+        var run = await Lab.MustAsync("Deploy");
+
+        Assert.Contains($"is still building {kind}-", run.Output);
+        Assert.Contains("never red", run.Output);
+    }
+
+    private async Task<IndexState> CreateAsync(int replicas = 1)
+    {
+        var settings = $$"""{"number_of_shards":3,"number_of_replicas":{{replicas}},"index.lifecycle.name":"aging"}""";
+        await Lab.SendAsync("PUT", "/aged", $$"""{"settings":{{settings}}}""");
+        await Lab.SendAsync("GET", "/_cluster/health/aged?wait_for_status=green");
+        return Lab.World.Do(() => Model.Cluster!.Index("aged")!);
+    }
+}

@@ -1,0 +1,92 @@
+using System.Text.Json.Nodes;
+using Quorum.Elasticsearch;
+using Quorum.LocalCloud.Elasticsearch;
+using Quorum.Stories.Snapshots;
+using static Quorum.Stories.Snapshots.BackedUp;
+
+namespace Quorum.Stories.Roll;
+
+/// <summary>Rolls while the snapshots of two repositories take long. A second here stands for a minute of a large cluster.</summary>
+[Trait(Tier.Name, Tier.Ci)]
+public sealed class LongSnapshotTests : Story
+{
+    private const string Restart = "Restart --write-proof false";
+
+    internal override Shape Shape => BackedUp.Shape;
+
+    [Fact]
+    public async Task Roll_WhileTheSnapshotStatusDoesNotAnswer_WaitsForTheSnapshotAndCompletes()
+    {
+        await MakeSnapshotsTakeAsync(seconds: 90);
+        await Lab.SendAsync("PUT", $"/_snapshot/{Own}/long");
+        Lab.Conditions.LosesAnswer = call => call == "GET /_snapshot/_status";
+
+        var run = await Lab.MustAsync(Restart);
+
+        Assert.Contains("no-snapshot-running", run.Output);
+        Assert.DoesNotContain("PARTIAL", await StatesAsync(Own));
+    }
+
+    [Fact]
+    public async Task Roll_WhenTwoRepositoriesLeaveNoGap_InterruptsOnlyBackupsAndNeverTwoInARow()
+    {
+        Lab.Begin(TimeSpan.FromMinutes(10));
+        await MakeSnapshotsTakeAsync(seconds: 25);
+        await Lab.SendAsync("PUT", $"/_snapshot/{Own}/first");
+
+        var rolling = Lab.MustAsync(Restart);
+        for (var number = 0; !rolling.IsCompleted; number++)
+        {
+            await Lab.Clock.Delay(TimeSpan.FromSeconds(15), Lab.Cancellation);
+            await BeginAsync(number % 2 == 0 ? Backup : Own, $"scheduled-{number}");
+        }
+
+        Assert.Contains("so the whole snapshot quorum-after-roll-", (await rolling).Output);
+        Assert.DoesNotContain("PARTIAL", await StatesAsync(Own));
+        Assert.Contains("PARTIAL", await StatesAsync(Backup));
+        Assert.DoesNotContain("PARTIAL PARTIAL", await StatesAsync(Backup));
+    }
+
+    [Fact]
+    public async Task Roll_ThatInterruptsABackupAndFails_BeginsAnother()
+    {
+        await MakeSnapshotsTakeAsync(seconds: 600);
+        await Lab.SendAsync("PUT", $"/_snapshot/{Backup}/long");
+        Lab.BreakConfiguration();
+
+        var run = await Lab.RunAsync("Deploy --write-proof false --skip-rules no-snapshot-running");
+
+        Assert.Contains("rolled back", run.Output);
+        Assert.StartsWith("quorum-after-roll-", (await Lab.SnapshotNamesAsync(Backup))[^1]);
+    }
+
+    private async Task BeginAsync(string repository, string name)
+    {
+        try
+        {
+            await Lab.SendAsync("PUT", $"/_snapshot/{repository}/{name}");
+        }
+        catch (ElasticsearchException away) when (away.IsTemporary)
+        {
+            // The master is restarting. A policy misses its turn then too.
+        }
+    }
+
+    private async Task<string> StatesAsync(string repository) =>
+        string.Join(' ', (await Lab.SnapshotsAsync(repository)).Select(snapshot => snapshot["state"]));
+
+    private async Task MakeSnapshotsTakeAsync(int seconds)
+    {
+        const int shards = 30, shardBytes = 1 << 20;
+        var model = Lab.World.Get<SimulatedNodes>().Model;
+        Lab.World.Do(() => model.CreateIndex(model.Cluster!.Master!, "wide", shards, bytesPerShard: shardBytes));
+        await Lab.SendAsync("GET", "/_cluster/health/wide?wait_for_status=green");
+        foreach (var repository in (string[])[Own, Backup])
+        {
+            var settings = (await Lab.GetAsync($"/_snapshot/{repository}"))[repository]!["settings"]!.DeepClone();
+            settings["max_snapshot_bytes_per_sec"] = $"{shards * shardBytes / seconds}b";
+            var body = new JsonObject { ["type"] = "fs", ["settings"] = settings };
+            await Lab.SendAsync("PUT", $"/_snapshot/{repository}", body.ToJsonString());
+        }
+    }
+}
