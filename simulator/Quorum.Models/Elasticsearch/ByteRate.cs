@@ -10,7 +10,9 @@ public static class ByteRate
     /// <returns>Null when nothing is set. Zero and less mean no limit.</returns>
     public static long? Parse(string? text)
     {
-        var lower = text?.Trim().ToLowerInvariant() ?? "";
+        if (text is null) return null;
+
+        var lower = text.Trim().ToLowerInvariant();
         var digits = lower.TrimEnd([.. Units]);
         if (!double.TryParse(digits, CultureInfo.InvariantCulture, out var number)) return null;
 

@@ -35,12 +35,14 @@ internal sealed partial class RollActions
         if ((reads & Reads.Ecs) != 0) await ReadEcsAsync(cancellation);
         if ((reads & Reads.Cluster) != 0)
         {
+            var former = _nodes.IsEmpty ? [] : _cluster.Nodes;
             _cluster = await world.Elasticsearch.ReadAsync(Goal, _ecs, cancellation);
-            _nodes = [.. _cluster.Nodes.Select((node, slot) => node ?? LastSeen(slot))];
+            if (_cluster.Nodes != former) _nodes = [.. _cluster.Nodes.Select((node, slot) => node ?? LastSeen(slot))];
         }
         var now = world.Clock.Now;
-        Memory = Memory with { UnreadSince = _cluster.Unread is null ? null : Memory.UnreadSince ?? now };
-        Memory = Memory with { StuckSince = StuckSince(now) };
+        DateTimeOffset? unread = _cluster.Unread is null ? null : Memory.UnreadSince ?? now;
+        var stuck = StuckSince(now);
+        if ((unread, stuck) != (Memory.UnreadSince, Memory.StuckSince)) Memory = Memory with { UnreadSince = unread, StuckSince = stuck };
         NoteWhoLeft(now);
         if (_record is null && _ecs.Unread is null)
         {

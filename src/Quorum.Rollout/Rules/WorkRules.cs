@@ -20,7 +20,7 @@ internal static class WorkRules
         var text = $"{Count(cluster.SnapshotsInFlight, "snapshot")} running";
         if ((view.Memory.FoundNoGap ? cluster.UnsavedWithoutBackups : cluster.Unsaved) is { } unsaved)
         {
-            var needed = set.Where(slot => HasUnsavedPrimary(cluster, unsaved, SlotSet.Of(slot)));
+            var needed = WithUnsavedPrimaries(cluster, unsaved, set);
             if (needed.IsEmpty) return null;
 
             text += $", with primaries still to save on {view.Goal.Names(needed)}";
@@ -55,10 +55,21 @@ internal static class WorkRules
 
     /// <summary>Returns true when a stop of the set would leave a running snapshot without some of its shards.</summary>
     public static bool CutsASnapshot(ClusterSnapshot cluster, SlotSet set) =>
-        cluster.SnapshotsInFlight > 0 && (cluster.Unsaved is not { } unsaved || HasUnsavedPrimary(cluster, unsaved, set));
+        cluster.SnapshotsInFlight > 0 && (cluster.Unsaved is not { } unsaved || !WithUnsavedPrimaries(cluster, unsaved, set).IsEmpty);
 
-    private static bool HasUnsavedPrimary(ClusterSnapshot cluster, IReadOnlySet<(string, int)> unsaved, SlotSet slot) =>
-        cluster.Shards.Any(shard => shard.Touches(slot)
-            && unsaved.Contains((shard.Index, shard.Number))
-            && shard.Copies.Any(copy => copy.Primary && copy.Touches(slot)));
+    private static SlotSet WithUnsavedPrimaries(ClusterSnapshot cluster, IReadOnlySet<(string, int)> unsaved, SlotSet set)
+    {
+        var found = SlotSet.Empty;
+        foreach (var shard in cluster.Shards)
+        {
+            if (!shard.Touches(set - found) || !unsaved.Contains((shard.Index, shard.Number))) continue;
+
+            foreach (var copy in shard.Copies)
+            {
+                if (copy.Primary) found |= set.Where(slot => copy.Touches(SlotSet.Of(slot)));
+            }
+        }
+
+        return found;
+    }
 }
