@@ -16,6 +16,8 @@ internal sealed class ClusterReader(
 {
     private readonly List<string> _missing = [];
 
+    public PolledSettings Settings { get; init; } = new();
+
     /// <returns>One cluster's view at one time, or a snapshot that says why there is none.</returns>
     public async Task<ClusterSnapshot> ReadAsync(CancellationToken cancellation)
     {
@@ -47,7 +49,7 @@ internal sealed class ClusterReader(
         var healthRead = client.MastersHealthAsync(cancellation);
         var nodesRead = client.NodeListAsync(cancellation);
         var tableRead = table.ReadAsync(client, goal, cancellation);
-        var settingsRead = client.SettingsAsync(cancellation);
+        var settingsRead = Settings.ReadAsync(client, at, cancellation);
         var statsRead = Optional("disk", client.StatsAsync(cancellation)!);
         var shutdownsRead = Optional("node shutdown", client.ShutdownsAsync(cancellation));
         var snapshots = client.RunningSnapshotsAsync(cancellation);

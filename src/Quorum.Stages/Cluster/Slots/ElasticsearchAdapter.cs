@@ -25,6 +25,7 @@ public sealed class ElasticsearchAdapter(
 
     private readonly ConcurrentDictionary<string, int> _slotOfId = new(StringComparer.Ordinal);
     private readonly ShardTable _table = new();
+    private readonly PolledSettings _settings = new();
     private IReadOnlyList<Uri> _nodes = [];
     private ElasticsearchClient? _client;
     private DateTimeOffset _statusFailedAt;
@@ -61,7 +62,7 @@ public sealed class ElasticsearchAdapter(
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         try
         {
-            var reading = new ClusterReader(client, goal, _slotOfId, _table, at).ReadAsync(stop.Token);
+            var reading = new ClusterReader(client, goal, _slotOfId, _table, at) { Settings = _settings }.ReadAsync(stop.Token);
             await Task.WhenAny(reading, clock.Delay(client.ShortTime, stop.Token));
             return reading.IsCompletedSuccessfully || await client.WhyAwayAsync(cancellation) is not { } why
                 ? await reading

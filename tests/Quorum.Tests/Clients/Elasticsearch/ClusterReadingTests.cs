@@ -79,6 +79,22 @@ public sealed class ClusterReadingTests : IDisposable
     }
 
     [Theory]
+    [InlineData(1, "1", "old")]
+    [InlineData(1, "2", "new")]
+    [InlineData(15, "1", "new")]
+    public async Task Defaults_InALaterPoll_AreReadAgainWhenOldOrWhenASettingHasChanged(int seconds, string given, string expected)
+    {
+        var polled = new PolledSettings();
+        _answers["/_cluster/settings"] = new { transient = new { given = "1" }, defaults = new { derived = "old" } };
+        await polled.ReadAsync(_client, DateTimeOffset.UnixEpoch, default);
+        _answers["/_cluster/settings"] = new { transient = new { given }, defaults = new { derived = "new" } };
+
+        var settings = await polled.ReadAsync(_client, DateTimeOffset.UnixEpoch.AddSeconds(seconds), default);
+
+        Assert.Equal((given, expected), (settings.Effective("given"), settings.Effective("derived")));
+    }
+
+    [Theory]
     [InlineData("snapshot", true)]
     [InlineData("hybridfs", false)]
     [InlineData(null, false)]

@@ -95,10 +95,12 @@ public sealed partial class ElasticsearchClient
     }
 
     /// <summary>With default values, e.g. of the disk watermarks.</summary>
-    public async Task<ClusterSettings> SettingsAsync(CancellationToken cancellation)
+    public Task<ClusterSettings> SettingsAsync(CancellationToken cancellation) => SettingsAsync(withDefaults: true, cancellation);
+
+    internal async Task<ClusterSettings> SettingsAsync(bool withDefaults, CancellationToken cancellation)
     {
         var wire = await GetAsync<Dictionary<string, Dictionary<string, JsonElement>>>(
-            "/_cluster/settings?flat_settings=true&include_defaults=true", cancellation);
+            $"/_cluster/settings?flat_settings=true{(withDefaults ? "&include_defaults=true" : "")}", cancellation);
         return new(Of("persistent"), Of("transient"), Of("defaults"));
 
         IReadOnlyDictionary<string, string> Of(string kind) => Flat(wire.GetValueOrDefault(kind));
