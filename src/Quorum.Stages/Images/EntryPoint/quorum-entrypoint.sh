@@ -28,6 +28,7 @@ readonly data="${QUORUM_DATA_MOUNT:-$home/data}" secrets="$home/config/quorum"
 
 declare -a settings=()  # name=value pairs for Elasticsearch, beside those already in the environment
 declare -a dropped=()   # options for env: variables that Elasticsearch does not get
+lock_check=""           # the process that waits for node.lock, if there is one
 
 say() { printf 'quorum-entrypoint: %s\n' "$*" >&2; }
 die() { local code="$1"; shift; say "$*"; exit "$code"; }
@@ -113,10 +114,18 @@ node_lock_held() {
 }
 
 # An image without flock (9.x) has Java, which can ask for Elasticsearch's own lock: that one is seen from every container.
+# It runs while the keystore is built. So short a program gains nothing from the optimizing compiler or a parallel collector.
+ask_for_node_lock() {
+  local wait="${QUORUM_LOCK_WAIT:-$DEFAULT_LOCK_WAIT}"
+  if command -v flock >/dev/null || [[ ! -e "$data/node.lock" ]]; then return 0; fi
+  say "this image has no flock: asking for node.lock itself, up to ${wait}s"
+  "${QUORUM_JAVA:-$home/jdk/bin/java}" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC "${0%/*}/NodeLock.java" "$data/node.lock" "$wait" &
+  lock_check=$!
+}
+
 wait_for_node_lock() {
   local code=0
-  say "this image has no flock: asking for node.lock itself, up to ${1}s"
-  "${QUORUM_JAVA:-$home/jdk/bin/java}" "${0%/*}/NodeLock.java" "$data/node.lock" "$1" || code=$?
+  wait "$lock_check" || code=$?
   (( code != E_LOCKED )) || die $E_LOCKED "$data is still in use after ${1}s: the slot's former container has not stopped"
   (( code == 0 )) || say "node.lock could not be asked for; Elasticsearch does not start while another one has it"
 }
@@ -131,7 +140,7 @@ wait_for_data() {
       flock --wait "$wait" "$lock_handle" || die $E_LOCKED "$data is still in use after ${wait}s: the slot's former container has not stopped"
     fi
   fi
-  command -v flock >/dev/null || wait_for_node_lock "$wait"
+  [[ -z "$lock_check" ]] || wait_for_node_lock "$wait"
   while node_lock_held; do
     (( waited < wait )) || die $E_LOCKED "node.lock in $data is still held after ${wait}s: another Elasticsearch runs on this volume"
     (( waited > 0 )) || say "node.lock is held; waiting up to ${wait}s"
@@ -383,14 +392,15 @@ main() {
   check_map_count
   check_volume
   choose_data_path
-  wait_for_data
-  choose_bootstrap
+  ask_for_node_lock
   choose_roles
   choose_publish_host
   mkdir -p "$secrets"
   chmod 0700 "$secrets"
   hand_over_tls
   fill_keystore
+  wait_for_data
+  choose_bootstrap
   add_rescue_users
   add_file_settings
   add_defaults
