@@ -44,6 +44,10 @@ internal sealed class Remedy : IReadOnlyList<string>
 
     public Remedy Then(Remedy more) => Join([this, more]);
 
+    /// <summary>Says whether one of its commands has this option.</summary>
+    public bool Uses(string? option) =>
+        _lines.SelectMany(line => line.Parts).Any(part => part.Command?.Options.Any(each => each.Name == option) == true);
+
     public void AppendLiteral(string text) => AppendFormatted((Remedy)text);
 
     public void AppendFormatted(Advice command) => _lines[^1] = _lines[^1].Append(command);

@@ -40,6 +40,12 @@ public sealed record StageOutcome(
     /// <summary>Returns this outcome with more steps to take next.</summary>
     internal StageOutcome Advising(Remedy next) => this with { Next = Remedy.Then(next) };
 
+    /// <summary>Returns this outcome with more warnings, whose remedies become steps to take next.</summary>
+    internal StageOutcome Warn(params IEnumerable<Problem> warnings) =>
+        warnings.Aggregate(this, (outcome, warning) => outcome.With(Warning, warning.What).Advising(warning.Remedy));
+
+    internal StageOutcome Warn(string what, Remedy? remedy = null) => Warn(Problem.Warning(what, remedy));
+
     private static KeyValuePair<string, string>[] Pairs((string Name, string Value)[] facts) =>
         [.. facts.Select(fact => KeyValuePair.Create(fact.Name, fact.Value))];
 }

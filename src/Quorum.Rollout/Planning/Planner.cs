@@ -10,6 +10,7 @@ public sealed class Planner
 {
     private readonly RollView _view;
     private readonly List<PlannedStep> _steps = [];
+    private Finding? _halt;
 
     private Planner(RollView view) => _view = view;
 
@@ -23,6 +24,7 @@ public sealed class Planner
         return new RollPlan([.. planner._steps], [.. policy.SkipRules.Order(StringComparer.Ordinal)])
         {
             Forecast = Forecast.Of(setsToCome, observation, goal, policy),
+            Halt = planner._halt,
             Refusal = planner._view.WouldLose is null ? null : AllRules.KeepsShards.Check(planner._view, SlotSet.Empty),
         };
     }
@@ -64,6 +66,8 @@ public sealed class Planner
         // For the plan only: a blocked step is shown with its reason, and the plan goes on behind it.
         var withoutRules = policy with { SkipRules = [.. AllRules.InOrder.Select(rule => rule.Name)] };
         var remaining = _view.Outdated - repair;
+        if (!remaining.IsEmpty) _halt = FindHalt(_view.Observation with { Record = record }, remaining);
+
         while (!remaining.IsEmpty)
         {
             var imagined = _view.Observation with { Record = record };
@@ -76,6 +80,24 @@ public sealed class Planner
             remaining -= set;
             record = record with { SetsDone = record.SetsDone + 1 };
         }
+    }
+
+    /// <summary>Asks the rules for the first set, as if everything that the roll can wait for had happened.</summary>
+    private Finding? FindHalt(Observation imagined, SlotSet outdated)
+    {
+        var policy = _view.Policy;
+        while (_view.Cluster.Unread is null)
+        {
+            var view = new RollView(imagined, _view.Goal, policy);
+            var blocked = SetChooser.Choose(view, outdated).Why;
+            if (blocked is null || policy.SkipRules.Contains(blocked.Name)) break;
+            if (blocked.Patience <= TimeSpan.Zero) return blocked;
+            if (HopelessWait.InsteadOf(blocked, view) is { } hopeless) return hopeless;
+
+            policy = policy with { SkipRules = policy.SkipRules.Add(blocked.Name) };
+        }
+
+        return null;
     }
 
     private void Add(string what, SlotSet slots, string why, Finding? blocked = null)

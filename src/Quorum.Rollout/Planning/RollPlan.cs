@@ -15,6 +15,9 @@ public sealed record RollPlan(ImmutableArray<PlannedStep> Steps, ImmutableArray<
     /// <summary>Why the roll would not begin, whatever happens until then.</summary>
     internal Finding? Refusal { get; init; }
 
+    /// <summary>What would halt the roll before its first stop, because no wait can end it.</summary>
+    internal Finding? Halt { get; init; }
+
     /// <summary>Same input, same text, to the byte.</summary>
     public override string ToString()
     {

@@ -36,11 +36,10 @@ internal sealed class CertificateRenewal(
         return lives.FormerSigned is { } former ? await CorrectAsync(lives, lives.FormerGeneration, former, cancellation) : lives;
     }
 
-    /// <param name="areDatesCorrected">This run has called <see cref="CorrectDatesAsync"/>, which reads every slot's certificate.</param>
     /// <exception cref="StageException">Something has expired, so no roll can work.</exception>
-    public async Task RequireNoneExpiredAsync(CancellationToken cancellation, bool areDatesCorrected = false)
+    public async Task RequireNoneExpiredAsync(CancellationToken cancellation)
     {
-        var lives = areDatesCorrected ? await reader.ReadAsync(cancellation) : await CorrectDatesAsync(cancellation);
+        var lives = await CorrectDatesAsync(cancellation);
         if (lives?.Refusal() is { } refusal) throw refusal;
     }
 

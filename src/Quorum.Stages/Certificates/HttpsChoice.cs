@@ -21,7 +21,7 @@ internal sealed class HttpsChoice(SecretStore store, SecretNames names, InfraOut
     public bool AreClientsLockedOut { get; init; }
 
     /// <returns>Null for the cluster's own certificates.</returns>
-    private async Task<HttpsCertificate?> ReadAsync(string source, CancellationToken cancellation)
+    public async Task<HttpsCertificate?> ReadAsync(string source, CancellationToken cancellation)
     {
         if (source.Length == 0) return null;
 

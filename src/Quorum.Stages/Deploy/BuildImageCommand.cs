@@ -1,5 +1,6 @@
 using Docker.DotNet;
 using Quorum.Declarations.Deploying;
+using Quorum.Deploy.Guards;
 using Quorum.Foundation;
 using Quorum.History;
 using Quorum.Images;
@@ -27,7 +28,7 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
 
     /// <param name="digest">The image's digest, if the registry has it.</param>
     /// <returns>Warnings for the outcome.</returns>
-    private delegate Task<KeyValuePair<string, string>[]> CheckBeforeBuild(string? digest);
+    private delegate Task<IReadOnlyList<Problem>> CheckBeforeBuild(string? digest);
 
     public override Effect Effect => Effect.ChangesThisMachine;
 
@@ -40,13 +41,13 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {
         // The first stage refuses a wrong cluster/ too, before anything is pushed or provisioned.
-        var declarations = new ClusterDeclarations(run.Context);
-        await run.Context.CheckAccountOnAwsAsync(run.Progress, run.Cancellation);
+        var guarded = Guarded(run, isPreview: false);
+        var declarations = guarded.Declarations;
+        await AllGuards.RequireAsync(guarded, Before.Build);
 
-        // A hotfix may have raised the version. Only the first of these two refusals lets a job renew the certificates.
-        if (LeadsToTheCluster) await RequireNoLossAsync(run);
-        var upgrade = await run.Context.Versions.RequireAsync(run.Cancellation);
-        await RequireKibanaAsync(run, run.Image);
+        // A person hears at once that a deployment goes back, while there is still time to stop it.
+        if (guarded.Removals is { } removals && await removals.WayBackAsync(run.Cancellation) is { } wayBack)
+            run.Output.Say($"This deployment {RemovalGuard.GoesBack} {wayBack}.");
 
         var (outcome, image) = await BuildAsync(
             run, run.Image, digest => declarations.CheckAsync(digest, run.Cancellation));
@@ -54,18 +55,25 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
 
         run.Results.Built = image with { Kibana = kibana?.Value };
         if (LeadsToTheCluster) outcome = await AnnounceAsync(run, image.Tag, outcome);
-        return outcome.With(upgrade).WithKibana(kibana?.Outcome);
+        return guarded.AddTo(outcome).WithKibana(kibana?.Outcome);
     }
 
     public override async Task<StageOutcome> PreviewAsync(CommandRun run)
     {
-        var outcome = await PreviewAsync(run, run.Image);
-        var guard = new RemovalGuard(run.Context, Confirm) { IsPreview = true, SkipsTheStack = SkipsTheStack };
-        if (LeadsToTheCluster) await guard.RequireAsync(run.Cancellation);
+        var guarded = Guarded(run, isPreview: true);
+        await AllGuards.RequireAsync(guarded, Before.Build);
+
+        var outcome = guarded.AddTo(await PreviewAsync(run, run.Image));
         if (!LeadsToTheCluster || await run.Context.IsLocalCloudDownAsync(run.Cancellation)) return outcome;
 
         return await AnnounceAsync(run, await run.Image.TagAsync(run.Cancellation), outcome);
     }
+
+    private GuardedRun Guarded(CommandRun run, bool isPreview) => new(run)
+    {
+        IsPreview = isPreview,
+        Removals = LeadsToTheCluster ? new(run.Context, Confirm) { IsPreview = isPreview, SkipsTheStack = SkipsTheStack } : null,
+    };
 
     /// <summary>Says what the deployment changes, and refuses one that would bring back all that was rolled back.</summary>
     private async Task<StageOutcome> AnnounceAsync(CommandRun run, string tag, StageOutcome outcome)
@@ -87,42 +95,13 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
                 .With(found);
         }
 
-        var upgrade = await run.Context.Versions.RequireAsync(run.Cancellation);
-        await RequireKibanaAsync(run, planned);
 
         var (tag, digest) = await planned.LookAsync(run.Cancellation);
         var outcome = digest is null
             ? StageOutcome.Planned(Name, $"would build {planned.Name(tag)}", ("tag", tag))
             : StageOutcome.Unchanged(Name, InRegistry, ("tag", tag), ("digest", digest));
         var kibana = planned.Kibana is null ? null : await PreviewAsync(run, planned.Kibana);
-        return outcome.With([upgrade, .. found]).WithKibana(kibana);
-    }
-
-    /// <summary>A person hears at once that a deployment goes back, while there is still time to stop it.</summary>
-    private async Task RequireNoLossAsync(CommandRun run)
-    {
-        var guard = new RemovalGuard(run.Context, Confirm) { SkipsTheStack = SkipsTheStack };
-        await guard.RequireAsync(run.Cancellation);
-
-        var wayBack = await guard.WayBackAsync(run.Cancellation);
-        if (wayBack is not null) run.Output.Say($"This deployment {RemovalGuard.GoesBack} {wayBack}.");
-    }
-
-    /// <summary>Checks Kibana's file, its pin and its repository before anything is built.</summary>
-    private static async Task RequireKibanaAsync(CommandRun run, PlannedImage planned)
-    {
-        if (planned.Kibana is not { } kibana) return;
-        try
-        {
-            await kibana.LookAsync(run.Cancellation);
-        }
-        catch (Amazon.Runtime.AmazonServiceException denied) when (denied.ErrorCode == "AccessDeniedException")
-        {
-            throw new StageException(
-                $"This role may not use Kibana's repository {kibana.Settings.RepositoryName} yet. Nothing was changed.",
-                $"log in as an administrator of the account and run {Advice.ProvisionInfra} once; then {Advice.Again}",
-                denied);
-        }
+        return outcome.With(found).WithKibana(kibana);
     }
 
     private async Task<StageRun<BuiltImage>> BuildAsync(CommandRun run, PlannedImage planned, CheckBeforeBuild? check)
@@ -146,7 +125,7 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
         else if (input.WhyNoEngine is not null) made = Pack(planned.Settings, image, input.WhyNoEngine, facts);
         else made = new(await BuildOnEngineAsync(run, planned, input, facts), image);
 
-        return made with { Outcome = made.Outcome.With([.. planned.Source.Facts, .. warnings]) };
+        return made with { Outcome = made.Outcome.With([.. planned.Source.Facts]).Warn(warnings) };
     }
 
     /// <summary>Simulated nodes need only the files, so the Dockerfile is not run.</summary>

@@ -16,16 +16,15 @@ namespace Quorum.Deploy;
 internal sealed class ParameterRepair(StageContext context, IProgress<StageProgress> progress)
 {
     /// <returns>The parameters that are back.</returns>
-    /// <exception cref="StageException">A key is gone for good, or the flag cannot be read back.</exception>
+    /// <exception cref="StageException">The flag cannot be read back.</exception>
     public async Task<IReadOnlyList<string>> RunAsync(CancellationToken cancellation)
     {
         var lost = await LostParameters.FindAsync(context, cancellation);
         if (lost.All.Count == 0) return [];
 
-        var keys = RequireConsent(lost);
+        var keys = LostKey.Among(lost).FindAll(key => context.Settings.Consent.Allows(key.Allowed));
         var cluster = await context.FindClusterAsync(cancellation);
         var secrets = cluster.Secrets;
-        await RequireCaAsync(secrets, lost, cancellation);
         foreach (var key in keys)
         {
             var value = Passwords.Make() + Passwords.Make();
@@ -48,34 +47,6 @@ internal sealed class ParameterRepair(StageContext context, IProgress<StageProgr
         List<string> restored = [.. lost.All.Except(left.All)];
         foreach (var name in restored) progress.Report(new(name, "restored"));
         return restored;
-    }
-
-    private List<LostKey> RequireConsent(LostParameters lost)
-    {
-        var keys = LostKey.Among(lost);
-        if (keys.TrueForAll(key => context.Settings.Consent.Allows(key.Allowed))) return keys;
-
-        throw new StageException(
-            $"The infrastructure was not changed: SSM has lost {Words.List(keys.Select(key => key.Parameter))}, "
-                + "and a new key cannot read what the former one has encrypted.",
-            LostKey.WaysOut(keys));
-    }
-
-    /// <summary>The manual allows deleting the CA's key. Then only the nodes still have what it has signed.</summary>
-    private static async Task RequireCaAsync(
-        ClusterSecrets secrets, LostParameters lost, CancellationToken cancellation)
-    {
-        var names = secrets.Names;
-        var signed = lost.OfTasks.Where(name => name == names.TrustedCas || IsOfASlot(name)).ToList();
-        if (signed is [] || await secrets.Store.ReadAsync(names.CurrentCa, cancellation) is not null) return;
-
-        throw new StageException(
-            $"The infrastructure was not changed: SSM has lost {Words.List(signed)}, and without the CA's key "
-                + $"({names.CurrentCa}) it cannot be made again.",
-            "restart no slot; store the CA's key again, or copy ca.crt, node.crt or node.key from the slot's running "
-                + $"container into the lost parameter (aws ssm put-parameter), then {Advice.Again}");
-
-        static bool IsOfASlot(string name) => name.Split('/') is [.., "tls", _, _, "certificate" or "key"];
     }
 
     private static async Task RestoreTlsStateAsync(

@@ -3,6 +3,7 @@ using Quorum.Clients.Aws;
 using Quorum.Cluster;
 using Quorum.Cluster.Deployments;
 using Quorum.Cluster.Slots;
+using Quorum.Deploy.Guards;
 using Quorum.Foundation;
 using Quorum.History;
 using Quorum.Pipeline;
@@ -25,8 +26,7 @@ internal sealed record ProvisionInfraCommand(string? Confirm = null) : Command
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {
         var context = run.Context;
-        var removals = new RemovalGuard(context, Confirm);
-        await removals.RequireForInfraAsync(run.Cancellation);
+        await AllGuards.RequireAsync(new(run) { Removals = new(context, Confirm) }, Before.Provision);
         var restored = await new ParameterRepair(context, run.Progress).RunAsync(run.Cancellation);
 
         var guard = new SlotGuard(context);
@@ -54,10 +54,12 @@ internal sealed record ProvisionInfraCommand(string? Confirm = null) : Command
 
     public override async Task<StageOutcome> PreviewAsync(CommandRun run)
     {
-        var (outcome, changes) = await new StackUpdate(run.Context, run.Progress).PreviewAsync(run.Cancellation);
-        await new RemovalGuard(run.Context, Confirm) { IsPreview = true }.RequireForInfraAsync(run.Cancellation);
+        var guarded = new GuardedRun(run) { IsPreview = true, Removals = new(run.Context, Confirm) { IsPreview = true } };
+        await AllGuards.RequireAsync(guarded, Before.Provision);
+
+        var (outcome, changes) = StackUpdate.Preview(await guarded.StackPlanAsync());
         run.Results.Keep(changes);
-        return outcome;
+        return guarded.AddTo(outcome);
     }
 
     private static async Task<StageOutcome> SecureAsync(

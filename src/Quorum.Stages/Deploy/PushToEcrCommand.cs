@@ -1,4 +1,5 @@
 using Quorum.Cluster;
+using Quorum.Deploy.Guards;
 using Quorum.Foundation;
 using Quorum.Images;
 using Quorum.Images.Kibana;
@@ -28,22 +29,22 @@ internal sealed record PushToEcrCommand : Command
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {
         var built = run.Results.Built ?? throw RunResults.Skipped(Advice.To("BuildImage"));
-        var stack = await run.Context.RefuseWrongStackAsync(run.Cancellation);
-        var upgrade = await run.Context.Versions.RequireAsync(run.Cancellation);
+        var guarded = new GuardedRun(run);
+        await AllGuards.RequireAsync(guarded, Before.Push);
         var account = await run.Context.CheckAccountAsync(run.Progress, run.Cancellation);
-        await run.Context.RequireFitAsync(stack, run.Progress, run.Cancellation);
 
         var (outcome, image) = await EnsureAsync(run, run.Settings, built);
         var kibana = built.Kibana is null ? null : await EnsureAsync(run, BaseLock.KibanaOf(run.Settings), built.Kibana);
 
         run.Results.Pushed = image with { Kibana = kibana?.Value };
-        return outcome.With(account, upgrade).WithKibana(kibana?.Outcome);
+        return guarded.AddTo(outcome.With(account)).WithKibana(kibana?.Outcome);
     }
 
     public override async Task<StageOutcome> PreviewAsync(CommandRun run)
     {
-        await run.Context.RefuseWrongStackAsync(run.Cancellation);
-        return await PreviewAsync(run, run.Image);
+        var guarded = new GuardedRun(run) { IsPreview = true };
+        await AllGuards.RequireAsync(guarded, Before.Push);
+        return guarded.AddTo(await PreviewAsync(run, run.Image));
     }
 
     private async Task<StageOutcome> PreviewAsync(CommandRun run, PlannedImage planned)
@@ -76,7 +77,7 @@ internal sealed record PushToEcrCommand : Command
         if (await retention.KeepAsync(image, built.Tag, run.Cancellation))
             done.Add("protected from ECR's lifecycle policy");
 
-        var scan = await ScanAsync(run, settings, built, justPushed: existing is null);
+        var scan = await ImageGuards.ScanAsync(new(run), settings, built.Parts, justPushed: existing is null);
 
         var sbom = Sbom.Create(settings, built, uri, digest);
         var sbomFile = await SaveSbomAsync(settings, sbom, run.Cancellation);
@@ -108,27 +109,5 @@ internal sealed record PushToEcrCommand : Command
         var file = Path.Combine(Directory.CreateDirectory(settings.ArtifactsFolder).FullName, name);
         await File.WriteAllBytesAsync(file, sbom, cancellation);
         return Path.GetRelativePath(settings.Root, file);
-    }
-
-    // ECR scans the image of each platform, and not the index over them.
-    private static async Task<string> ScanAsync(
-        CommandRun run, QuorumSettings settings, BuiltImage built, bool justPushed)
-    {
-        var repository = new EcrRepository(run.Context.Aws.Ecr, settings);
-        var exceptions = ScanException.Read(settings.ImageFolder);
-        var gate = new ScanGate(run.Context.Aws.Ecr, run.Context.Clock, exceptions) { Product = settings.Product };
-
-        var results = new List<string>();
-        foreach (var part in built.Parts)
-        {
-            var image = await repository.ImageAsync(part.Tag, run.Cancellation);
-            if (image is null) continue;
-
-            var found = await gate.RequireAsync(
-                settings.RepositoryName, image.ImageDigest, justPushed, run.Progress, run.Cancellation);
-            results.Add(built.Parts.Count == 1 ? found : $"{part.Platform}: {found}");
-        }
-
-        return string.Join("; ", results);
     }
 }

@@ -5,6 +5,7 @@ using Quorum.Cluster;
 using Quorum.Cluster.Deployments;
 using Quorum.Cluster.Slots;
 using Quorum.Declarations.Deploying;
+using Quorum.Deploy.Guards;
 using Quorum.Deploy.Planning;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
@@ -14,6 +15,7 @@ using Quorum.Images.Kibana;
 using Quorum.Kibana;
 using Quorum.Local;
 using Quorum.Pipeline;
+using Quorum.Provisioning;
 using Quorum.Registry;
 using Quorum.Roll;
 using Quorum.Roll.Back;
@@ -60,22 +62,18 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
     {
         var cluster = await run.ClusterAsync();
         var image = run.Results.Pushed ?? throw RunResults.Skipped(Advice.To("PushToEcr"));
-        var declarations = new ClusterDeclarations(run.Context);
         var users = new OwnUsers(cluster, run.Progress);
         var certificates = cluster.Renewal(run.Progress);
         var removals = new RemovalGuard(run.Context, Confirm) { SkipsTheStack = run.Results.Infra is null };
+        var guarded = new GuardedRun(run) { Removals = removals };
+        var declarations = guarded.Declarations;
         var held = new HeldRoll(run, cluster, declarations, removals);
 
         // Refuse what can be known before a slot is touched.
-        await run.Context.Versions.RequireAsync(run.Cancellation);
-        await removals.RequireAsync(run.Cancellation);
+        await held.WatchAsync(AllGuards.RequireAsync(guarded, Before.Rolling));
         var wayBack = await removals.WayBackAsync(run.Cancellation);
-        await certificates.RequireNoneExpiredAsync(run.Cancellation, areDatesCorrected: run.Results.Infra is not null);
-        var conditions = await RequireConditionsAsync(run, cluster, image);
-        await held.WatchAsync(cluster.Status.RequireOwnDataAsync(run.Cancellation));
-        await PrepareClusterAsync(run, cluster, users, declarations);
-        var data = await run.Context.Versions.RequireDataAsync(cluster, ClusterUse.Deploy, run.Cancellation);
-
+        await users.TryBeforeTheRollAsync(run.Cancellation);
+        await AllGuards.RequireAsync(guarded, Before.FirstStop);
         await held.ApplyLoginsAsync();
 
         // Save the data before an upgrade, and roll.
@@ -90,8 +88,7 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
 
         // A new cluster gets its users and its snapshots only now.
         await users.TryAsync(run.Cancellation);
-        outcome = outcome.With([conditions, .. snapshot, .. await SetUpSnapshotsAsync(run, cluster)]);
-        if (data is not null) outcome = outcome.With("Data before the upgrade", data);
+        outcome = guarded.AddTo(outcome).With([.. snapshot, .. await SetUpSnapshotsAsync(run, cluster)]);
 
         // The rest follows the nodes.
         outcome = await AfterRollAsync(rolled, users.RequireAsync(outcome, run.Cancellation));
@@ -130,26 +127,30 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
     public override async Task<StageOutcome> PreviewAsync(CommandRun run)
     {
         var context = run.Context;
-        var declarations = new ClusterDeclarations(context);
+        var skipsTheStack = run.Results.Of<IReadOnlyList<InfraChange>>() is null;
+        var removals = new RemovalGuard(context, Confirm) { IsPreview = true, SkipsTheStack = skipsTheStack };
+        var guarded = new GuardedRun(run) { IsPreview = true, Removals = removals };
+
+        // A wrong file of cluster/ is refused even while the embedded AWS is down.
+        ClusterDeclarations.Read(run.Settings);
         if (await context.IsLocalCloudDownAsync(run.Cancellation))
             return StageOutcome.Planned(
                 Name, $"would roll what does not run its revision: {LocalUpCommand.NotRunning}");
 
-        var (text, rolls, cluster, refusal) = await RollPreview.MakeAsync(context, run.Image, run.Cancellation);
-        if (refusal is not null) throw refusal;
-        if (cluster is not null) await context.Versions.RequireDataAsync(cluster, ClusterUse.Smoke, run.Cancellation);
+        await AllGuards.RequireAsync(guarded, Before.Rolling);
+        await AllGuards.RequireAsync(guarded, Before.FirstStop);
 
-        var (declared, changes) = await declarations.PlanAsync(cluster, run.Cancellation);
-        if (declared.Length > 0) text = $"{text.TrimEnd()}\ncluster/:\n{declared}";
+        var (text, rolls, cluster, _) = await guarded.RollAsync();
+        var declared = await guarded.DeclaredAsync();
+        if (declared.Text.Length > 0) text = $"{text.TrimEnd()}\ncluster/:\n{declared.Text}";
 
         var kibana = await ClusterKibana.PlanAsync(context, cluster, run.Image, run.Cancellation);
         if (kibana is not null) text = $"{text.TrimEnd()}\nKibana: {kibana}";
 
-        var outcome = rolls || changes || kibana is not null
+        var outcome = rolls || declared.Changes || kibana is not null
             ? StageOutcome.Planned(Name, text.TrimEnd())
             : StageOutcome.Unchanged(Name, text.TrimEnd());
-        var removals = new RemovalGuard(context, Confirm) { IsPreview = true };
-        return GoingBack(outcome, await removals.WayBackAsync(run.Cancellation));
+        return GoingBack(guarded.AddTo(outcome), await removals.WayBackAsync(run.Cancellation));
     }
 
     private static StageOutcome GoingBack(StageOutcome outcome, string? wayBack)
@@ -158,39 +159,6 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
 
         var summary = $"{RemovalGuard.GoesBack} {wayBack}; {outcome.Summary}";
         return (outcome with { Summary = summary }).With(RemovalGuard.GoesBack, wayBack);
-    }
-
-    /// <summary>Checks what the slots' tasks need, with the rights of the task execution role.</summary>
-    private static async Task<KeyValuePair<string, string>> RequireConditionsAsync(
-        CommandRun run, ProvisionedCluster cluster, PushedImage image)
-    {
-        var skipped = RollPolicies.For(run.Settings).SkipRules;
-        if (cluster.ThroughSsm && !skipped.Contains("bastion"))
-        {
-            var isNew = !await cluster.HasFormedAsync(run.Cancellation);
-            await cluster.Connections.Bastion.AwaitAsync(isNew, run.Progress, run.Cancellation);
-        }
-
-        using var downloads = new HttpClient(Wire.Through(CaBundle.Handler()));
-        var reader = new VerifyReader(run.Context.Aws, run.Settings, cluster.Infra, downloads, run.Context.Clock);
-        var facts = await reader.ReadForARollAsync(image.ByDigest, run.Cancellation);
-        return Preflight.Require(facts, Preflight.BeforeTheRoll, skipped, run.Progress);
-    }
-
-    /// <summary>A cluster that does not answer is not prepared, because the roll may be what mends it.</summary>
-    private static async Task PrepareClusterAsync(
-        CommandRun run, ProvisionedCluster cluster, OwnUsers users, ClusterDeclarations declarations)
-    {
-        var whyAway = await cluster.WhyAwayAsync(run.Cancellation);
-        if (whyAway is not null)
-        {
-            run.Progress.Report(new("cluster", $"does not answer: {whyAway}"));
-            return;
-        }
-
-        await users.EnsureBeforeRollAsync(run.Cancellation);
-        if (cluster.Kibana is { } kibana) await kibana.RequireWayAsync(run.Cancellation);
-        await declarations.RequireAsync(cluster, run.Cancellation);
     }
 
     private async Task<StageRun<RolledCluster>> HoldAsync(CommandRun run, StandingRollback rollback)

@@ -53,20 +53,13 @@ internal sealed class RemovalGuard(StageContext context, string? confirm)
         return refusal;
     }
 
-    public async Task<List<ForeignChanges>> ReadChangesAsync(CancellationToken cancellation)
+    public async Task<List<ForeignChanges>> ReadChangesAsync(CancellationToken cancellation, bool onlyTheStack = false)
     {
         using var reader = await ReaderAsync(cancellation);
         var stack = await reader.OfStackAsync(cancellation);
+        if (onlyTheStack) return stack;
+
         return [.. stack, .. reader.OfImages(), .. await reader.OfDefinitionsAsync(cluster: null, cancellation)];
-    }
-
-    public async Task RequireForInfraAsync(CancellationToken cancellation)
-    {
-        using var reader = await ReaderAsync(cancellation);
-        var stack = await reader.OfStackAsync(cancellation);
-        if (Judge.Refusal(stack) is { } refusal) throw refusal;
-
-        List(stack);
     }
 
     /// <summary>The last check, right before <c>cluster/</c> is applied. If it passes, this checkout counts as deployed there.</summary>

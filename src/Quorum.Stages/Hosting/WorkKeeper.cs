@@ -86,7 +86,7 @@ internal sealed class WorkKeeper(IReadOnlyList<Command> plan)
         foreach (var earlier in found ?? [])
         {
             var meeting = await command.MeetAsync(run, earlier);
-            if (meeting == Meeting.Waits) throw MustWait(earlier);
+            if (meeting == Meeting.Waits) throw earlier.MustWait();
             if (meeting == Meeting.Drops)
                 outcome = outcome.With(StageOutcome.Warning, $"would drop the unfinished {earlier}, {earlier.Origin}");
         }
@@ -105,10 +105,6 @@ internal sealed class WorkKeeper(IReadOnlyList<Command> plan)
         _context = null;
         _open = null;
     }
-
-    private static StageException MustWait(WorkRecord earlier) => new(
-        $"Nothing was changed, because {earlier} is not finished. It was {earlier.Origin}.",
-        $"{earlier.Finish}, then {Advice.Again}");
 
     /// <summary>
     /// Says whether the command has ended by its own decision. After a call without an answer, or an update that Pulumi
@@ -152,7 +148,7 @@ internal sealed class WorkKeeper(IReadOnlyList<Command> plan)
             meetings[earlier] = (await Task.WhenAll(stages.Select(stage => stage.MeetAsync(run, earlier)))).Max();
 
         var work = new Work(context.UnderWay, own, found, earlier => meetings[earlier]);
-        if (work.Met(Meeting.Waits) is [var first, ..]) throw MustWait(first);
+        if (work.Met(Meeting.Waits) is [var first, ..]) throw first.MustWait();
 
         foreach (var earlier in work.Met(Meeting.Resumes))
             run.Output.Say($"This run takes over the unfinished {earlier}, {earlier.Origin}.");

@@ -49,6 +49,17 @@ internal sealed class PlannedImage(StageContext context, QuorumSettings settings
 
     public string Name(string tag) => $"{settings.RepositoryName}:{tag}";
 
+    /// <summary>Says why an account refuses the base images. It is null when they are pinned, and on the embedded AWS.</summary>
+    internal StageException? MissingPin
+    {
+        get
+        {
+            var pins = BaseLock.Read(settings.Root);
+            var bases = new[] { this, Kibana }.OfType<PlannedImage>().Select(image => image.Settings.BaseImage);
+            return Problem.Refusal(bases.Select(image => Problem.Of(() => pins.DigestOf(image, settings.Cloud == CloudKind.Aws))));
+        }
+    }
+
     /// <summary>Returns the tag for the present input, and its digest when the registry has it.</summary>
     /// <exception cref="StageException">The input is refused.</exception>
     public async Task<(string Tag, string? Digest)> LookAsync(CancellationToken cancellation)

@@ -15,22 +15,11 @@ internal sealed class OwnUsers(ProvisionedCluster cluster, IProgress<StageProgre
     /// <summary>What was changed of roles and users. It is null until they could be checked.</summary>
     private string? _result;
 
-    /// <summary>A new version of the pipeline may need new rights for its roll.</summary>
-    public async Task EnsureBeforeRollAsync(CancellationToken cancellation)
+    /// <summary>A new release may need new permissions for its roll. A cluster that does not answer may need the roll first.</summary>
+    public async Task TryBeforeTheRollAsync(CancellationToken cancellation)
     {
-        // Users that can be checked prove that the security index is there. So only a failure costs a question about
-        // it.
-        try
-        {
-            await TryAsync(cancellation);
-        }
-        catch (Exception failure) when (failure is StageException or ElasticsearchException)
-        {
-            await cluster.Status.RequireSecurityIndexAsync(cancellation);
-            throw;
-        }
-
-        if (_result is null) await cluster.Status.RequireSecurityIndexAsync(cancellation);
+        if (await cluster.WhyAwayAsync(cancellation) is { } why) progress.Report(new("cluster", $"does not answer: {why}"));
+        else await TryAsync(cancellation);
     }
 
     /// <summary>Checks the users unless that is done. It puts them off while the cluster does not answer.</summary>

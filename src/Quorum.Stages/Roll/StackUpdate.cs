@@ -67,10 +67,9 @@ internal sealed class StackUpdate(StageContext context, IProgress<StageProgress>
         }
     }
 
-    /// <summary>Returns what an update would change, and changes nothing.</summary>
-    public async Task<StageRun<IReadOnlyList<InfraChange>>> PreviewAsync(CancellationToken cancellation)
+    /// <summary>Returns the outcome of a dry run.</summary>
+    public static StageRun<IReadOnlyList<InfraChange>> Preview(StackPlan plan)
     {
-        var plan = await PlanAsync(cancellation);
         (string, string)[] warnings = [.. plan.Warnings.Select(warning => (StageOutcome.Warning, warning))];
         return plan.IsEmpty
             ? new(StageOutcome.Unchanged(ProvisionStage.Name, "nothing to change", warnings), [])

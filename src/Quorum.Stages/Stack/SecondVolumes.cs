@@ -41,11 +41,16 @@ internal sealed class SecondVolumes(IAmazonEC2 ec2, QuorumSettings settings, Can
     /// <param name="slots">The slots whose instances are about to be terminated.</param>
     public async Task RequireNoneAsync(IReadOnlyList<string> slots)
     {
-        if (slots.Count == 0) return;
+        if (await RefusalAsync(slots) is { } refusal) throw refusal;
+    }
+
+    public async Task<StageException?> RefusalAsync(IReadOnlyList<string> slots)
+    {
+        if (slots.Count == 0) return null;
 
         var found = await AwsFailures.Explain(Unread, Permissions, () => FindAsync(stack: null));
         var affected = found.FindAll(each => slots.Contains(each.Slot));
-        if (affected.Count > 0) throw Refusal("No instance was replaced, because a slot would not come back", affected);
+        return affected is [] ? null : Refusal("No instance was replaced, because a slot would not come back", affected);
     }
 
     private async Task<List<Conflict>> FindAsync(ResourceGraph? stack) =>

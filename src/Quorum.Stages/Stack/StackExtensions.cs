@@ -31,15 +31,20 @@ internal static class StackExtensions
         {
             if (context.Settings.Cloud == CloudKind.Local && context.Aws.Role is null) return context.Settings;
 
-            var caller = await context.Aws.Sts.GetCallerIdentityAsync(new(), cancellation);
-
             // The nightly role reads the state, but not the resources.
-            var refreshes = context.Settings.Provision.Refresh && !Is("nightly");
-            var options = context.Settings.Provision with { AsDeployRole = Is("deploy"), Refresh = refreshes };
+            var options = context.Settings.Provision with
+            {
+                AsDeployRole = await context.HasRoleAsync("deploy", cancellation),
+                Refresh = context.Settings.Provision.Refresh && !await context.HasRoleAsync("nightly", cancellation),
+            };
             return context.Settings with { Provision = options };
+        }
 
-            bool Is(string role) =>
-                caller.Arn.Contains($":assumed-role/{context.Settings.Infra.RoleName(role)}/", StringComparison.Ordinal);
+        /// <param name="role">The short name of one of the stack's roles.</param>
+        public async Task<bool> HasRoleAsync(string role, CancellationToken cancellation)
+        {
+            var caller = await context.Aws.Sts.GetCallerIdentityAsync(new(), cancellation);
+            return caller.Arn.Contains($":assumed-role/{context.Settings.Infra.RoleName(role)}/", StringComparison.Ordinal);
         }
 
         /// <summary>Makes sure that the embedded AWS of a local profile answers, and that it holds no other cluster.</summary>

@@ -90,38 +90,18 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
         }
     }
 
-    /// <summary>
-    /// Refuses slots that a roll would restart and then wait for in vain.
-    /// </summary>
-    /// <exception cref="StageException">A node is on another cluster's data, or the quorum is lost.</exception>
-    public async Task RequireOwnDataAsync(CancellationToken cancellation)
+    /// <summary>Returns the lasting problem of a cluster in which a node finds no master, or null.</summary>
+    public async Task<DiagnosedProblem?> WhyApartAsync(ClusterUse use, CancellationToken cancellation)
     {
-        if (await AreAllJoinedAsync(ClusterUse.Deploy, cancellation)) return;
+        if (await AreAllJoinedAsync(use, cancellation)) return null;
 
         var anyFindsNoMaster = await AwsFailures.OrElse(_ => false, () => AnyFindsNoMasterAsync(cancellation));
-        if (!anyFindsNoMaster) return;
-
-        var problem = await LastingProblemAsync(cancellation);
-        if (problem is { Name: "other-cluster" or "earlier-cluster" or "quorum-lost" })
-            throw new StageException($"No slot was touched, because {problem}.", problem.Remedy)
-            {
-                IsHeldBySlot = problem.Name == "other-cluster",
-            };
+        return anyFindsNoMaster ? await LastingProblemAsync(cancellation) : null;
     }
 
-    /// <summary>
-    /// Requires the security index. Without it no user can be checked or created, and a roll would wait in vain for a
-    /// green cluster.
-    /// </summary>
-    /// <exception cref="StageException">The security index is lost.</exception>
-    public async Task RequireSecurityIndexAsync(CancellationToken cancellation)
-    {
-        if (!await cluster.HasFormedAsync(cancellation) || !await IsRedAsync(cancellation)) return;
-
-        var problem = await LastingProblemAsync(cancellation);
-        if (problem is { Name: Diagnosis.SecurityIsLost })
-            throw new StageException($"No slot was touched, because {problem}.", problem.Remedy);
-    }
+    /// <summary>Returns the lasting problem of a red cluster, or null.</summary>
+    public async Task<DiagnosedProblem?> WhyRedAsync(ClusterUse use, CancellationToken cancellation) =>
+        await cluster.HasFormedAsync(cancellation) && await IsRedAsync(use, cancellation) ? await LastingProblemAsync(cancellation) : null;
 
     /// <summary>Returns the alarms that fire. When they cannot be read, it returns one line that says why.</summary>
     public Task<IReadOnlyList<string>> AlarmsAsync(CancellationToken cancellation) =>
@@ -294,11 +274,11 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
         }
     }
 
-    private async Task<bool> IsRedAsync(CancellationToken cancellation)
+    private async Task<bool> IsRedAsync(ClusterUse use, CancellationToken cancellation)
     {
         try
         {
-            var client = await cluster.ClientAsync(ClusterUse.Deploy, cancellation);
+            var client = await cluster.ClientAsync(use, cancellation);
             return (await client.HealthAsync(cancellation)).Status == HealthStatus.Red;
         }
         catch (ElasticsearchException)

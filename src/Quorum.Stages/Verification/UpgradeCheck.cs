@@ -1,10 +1,12 @@
 using System.Text;
+using Quorum.Clients.Sharing;
 using Quorum.Cluster.Deployments;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Images;
 using Quorum.Rollout;
 using Quorum.Secrets;
+using Quorum.Verification;
 
 namespace Quorum.Pipeline;
 
@@ -23,29 +25,27 @@ public sealed class UpgradeCheck(StageContext context)
     /// <summary>The step from what runs now, before anything is built, pushed or rolled.</summary>
     /// <returns>The step, for the stage's outcome.</returns>
     /// <exception cref="StageException">The step is refused.</exception>
-    public async Task<KeyValuePair<string, string>> RequireAsync(CancellationToken cancellation)
-    {
-        var (running, areKept) = await ReadAsync(cancellation);
-        var allowed = context.Settings.KnownVersions.Require(running, Wanted, context.Settings.AllowVersions);
-        if (areKept) RequireASnapshotToBePossible(running);
-
-        var byName = allowed.Count == 0 ? "" : $", allowed by name: {string.Join(", ", allowed)}";
-        return new("upgrade", $"{(running.Count == 0 ? "none runs" : string.Join(" and ", running))} → {Wanted}{byName}");
-    }
+    public async Task<KeyValuePair<string, string>> RequireAsync(CancellationToken cancellation) =>
+        (await ReadStepAsync(cancellation)).Require();
 
     /// <summary>Before a new major version: all that the cluster holds must start with it. Asked before anything is stopped.</summary>
     /// <param name="use">A preview asks as the user that may only look.</param>
     /// <returns>What was found, in a sentence; null when the major version stays or has been begun.</returns>
     /// <exception cref="StageException">Something has to be done first; all of it at once.</exception>
-    public async Task<string?> RequireDataAsync(ProvisionedCluster cluster, ClusterUse use, CancellationToken cancellation)
+    public async Task<string?> RequireDataAsync(ProvisionedCluster cluster, ClusterUse use, CancellationToken cancellation) =>
+        (await ReadDataAsync(cluster, use, cancellation))?.Require();
+
+    internal async Task<UpgradeData?> ReadDataAsync(ProvisionedCluster cluster, ClusterUse use, CancellationToken cancellation)
     {
         var major = ElasticsearchVersion.Parse(Wanted).Major;
         var running = await RunningAsync(cancellation);
         if (running.Count == 0 || running.Any(version => ElasticsearchVersion.Parse(version).Major >= major)) return null;
-        UpgradeObstacles found;
         try
         {
-            found = await UpgradeObstacles.ReadAsync(await cluster.ClientAsync(use, cancellation), major, cancellation);
+            var client = await cluster.ClientAsync(use, cancellation);
+            var question = new Question(Topic.Conclusion, (typeof(UpgradeObstacles), use));
+            var found = context.Facts.ReadAsync(question, () => UpgradeObstacles.ReadAsync(client, major, cancellation), cancellation);
+            return new(context.Settings, major, await found);
         }
         catch (ElasticsearchException away)
         {
@@ -54,16 +54,6 @@ public sealed class UpgradeCheck(StageContext context)
                 $"{Advice.Status} shows the cluster; run again when it answers",
                 away);
         }
-        var skipped = context.Settings.SkipRules.Contains(SkippableRules.UpgradeAssistant);
-        List<UpgradeObstacle> refused = [.. found.Indices, .. skipped ? [] : found.Critical];
-        if (refused.Count == 0) return $"every index starts with {major}.x{(found.Unread is null ? "" : $"; {found.Unread}")}";
-        var skip = found.Indices.Count > 0
-            ? ""
-            : $"; or continue without the Assistant: {Advice.Again.With("--skip-rules", SkippableRules.UpgradeAssistant)}";
-        throw new StageException(
-            $"The data does not survive the upgrade to {Wanted}; nothing was stopped. "
-                + string.Join(Environment.NewLine, refused.Select(each => each.What)),
-            string.Join(Environment.NewLine, refused.Select(each => each.WayOut).Distinct()) + skip);
     }
 
     /// <summary>The same questions as a checklist, none of which stops the next; empty when the version stays and has no problem.</summary>
@@ -89,24 +79,13 @@ public sealed class UpgradeCheck(StageContext context)
     }
 
     /// <summary>Returns the versions that the slots run. After a <c>Destroy</c>, those that wrote the kept volumes count.</summary>
-    internal async Task<IReadOnlyList<string>> RunningAsync(CancellationToken cancellation) => (await ReadAsync(cancellation)).Versions;
+    internal async Task<IReadOnlyList<string>> RunningAsync(CancellationToken cancellation) => (await ReadStepAsync(cancellation)).Running;
 
-    private async Task<(IReadOnlyList<string> Versions, bool AreKept)> ReadAsync(CancellationToken cancellation)
+    internal async Task<VersionStep> ReadStepAsync(CancellationToken cancellation)
     {
         var running = await context.DeployedImages.VersionsAsync(cancellation);
-        if (running.Count > 0) return (running, false);
+        if (running.Count > 0) return new(context.Settings, running);
 
-        return ((await context.Deployed.ReadAsync(cancellation)).KeptVersions ?? [], true);
-    }
-
-    private void RequireASnapshotToBePossible(IReadOnlyList<string> versions)
-    {
-        var isSkipped = context.Settings.SkipRules.Contains(SkippableRules.SnapshotBeforeUpgrade);
-        if (isSkipped || versions is not [var kept] || kept == Wanted) return;
-
-        throw new StageException(
-            $"The kept volumes have the data of Elasticsearch {kept}. {Wanted} would change them without a snapshot, because no node runs.",
-            $"start the cluster as it was: {Advice.Again.With("--elasticsearch-version", kept)}; then deploy {Wanted}\n"
-                + $"or go without a way back: {Advice.Again.With("--skip-rules", SkippableRules.SnapshotBeforeUpgrade)}");
+        return new(context.Settings, (await context.Deployed.ReadAsync(cancellation)).KeptVersions ?? [], AreOfKeptVolumes: true);
     }
 }

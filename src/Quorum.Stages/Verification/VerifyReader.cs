@@ -90,10 +90,10 @@ internal sealed class VerifyReader(AwsClients aws, QuorumSettings settings, Infr
     }
 
     /// <summary>Reads what a slot's task needs from AWS, with a few calls.</summary>
-    /// <param name="image">By digest.</param>
-    public async Task<VerifyFacts> ReadForARollAsync(string image, CancellationToken cancellation)
+    /// <param name="image">By digest. It is null in the preview of a new image.</param>
+    public async Task<VerifyFacts> ReadForARollAsync(string? image, CancellationToken cancellation, bool write = true)
     {
-        var facts = await AsTheRoleAsync(image, await TryAsync(() => RevisionsAsync(cancellation)), write: true, cancellation);
+        var facts = await AsTheRoleAsync(image, await TryAsync(() => RevisionsAsync(cancellation)), write, cancellation);
 
         // A team's secure setting that was deleted is in no revision that the roll makes.
         var names = new SecretNames(infra.ParameterPath, infra.ClusterName);

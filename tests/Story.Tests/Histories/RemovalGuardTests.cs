@@ -1,4 +1,5 @@
 using Quorum.Cluster.Deployments;
+using Quorum.Deploy.Guards;
 using Quorum.Foundation;
 using Quorum.History;
 using Quorum.Pipeline;
@@ -36,7 +37,7 @@ public sealed class RemovalGuardTests : Story
 
         // Only the cluster's own name is consent.
         Assert.NotEmpty(await RefusedAsync(context => new RemovalGuard(context, "another").RequireAsync(Lab.Cancellation)));
-        Assert.Empty(await RefusedAsync(context => new RemovalGuard(context, Lab.ClusterName).RequireForInfraAsync(Lab.Cancellation)));
+        Assert.Empty(await RefusedAsync(context => GuardTheStackAsync(context, Lab.ClusterName)));
 
         static (string, string) Option(string option) => ("InfraOptions", $"{KibanaAddressTests.Ours};{option}");
 
@@ -143,8 +144,10 @@ public sealed class RemovalGuardTests : Story
         await context.Deployed.NoteDefinitionsAsync("its content", context.Wanted.Definitions, Lab.Cancellation);
     }
 
-    private Task<string[]> InfraLostAsync() =>
-        RefusedAsync(context => new RemovalGuard(context, null).RequireForInfraAsync(Lab.Cancellation));
+    private Task<string[]> InfraLostAsync() => RefusedAsync(context => GuardTheStackAsync(context, confirm: null));
+
+    private Task GuardTheStackAsync(StageContext context, string? confirm) =>
+        AllGuards.RequireAsync(new(context, new(), Lab.Quiet, Lab.Cancellation) { Removals = new(context, confirm) }, Before.Provision);
 
     private Task<string[]> DefinitionsLostAsync() => RefusedAsync(async context =>
     {

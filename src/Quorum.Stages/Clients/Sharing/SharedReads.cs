@@ -33,6 +33,7 @@ internal sealed class SharedReads(Facts facts) : PipelineHandler
     {
         Amazon.SecurityToken.Model.GetCallerIdentityRequest => new(Topic.Caller, Describe(request)),
         GetParameterRequest get when !IsTheLock(get.Name) => new(Topic.Parameter, Describe(request), get.Name.Split(':')[0]),
+        GetParametersRequest get when !get.Names.Exists(IsTheLock) => new(Topic.Parameter, Describe(request), CommonStart(get.Names)),
         GetParametersByPathRequest list => new(Topic.Parameter, Describe(request), list.Path),
 
         // The state of a command or a session changes by itself, and a token is asked for because the former one has expired.
@@ -48,6 +49,9 @@ internal sealed class SharedReads(Facts facts) : PipelineHandler
         else if (request is not Amazon.SecurityToken.Model.AssumeRoleRequest && AwsChanges.Of(request) != Change.None)
             facts.DiscardAfterWrite();
     }
+
+    private static string CommonStart(List<string> names) =>
+        names.Aggregate((start, name) => start[..start.AsSpan().CommonPrefixLength(name)]).Split(':')[0];
 
     private static bool Covers(string? path, string parameter) => path is not null && parameter.StartsWith(path, StringComparison.Ordinal);
 

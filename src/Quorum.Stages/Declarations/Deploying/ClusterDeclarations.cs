@@ -47,18 +47,18 @@ internal sealed class ClusterDeclarations(StageContext context)
     {
         var changes = DeclarationsHistory.Changes(_declared, earlier ?? [], values);
         var warnings = Planner.WarningsWithoutCluster(isNew: false);
-        return DeclarationsPlanner.Text([.. changes, .. warnings]);
+        return new DeclaredPlan([.. changes], [.. warnings], DiffersFrom(earlier)).Text;
     }
 
     /// <param name="cluster">The cluster to compare with, or null if there is none.</param>
-    public Task<(string Text, bool Changes)> PlanAsync(
+    public Task<DeclaredPlan> PlanAsync(
         ProvisionedCluster? cluster, CancellationToken cancellation, bool isNew = false, bool keepsImage = false) =>
         Planner.PlanAsync(cluster, isNew, keepsImage, cancellation);
 
     /// <summary>Refuses what the plan would refuse. Deploy calls this before it changes anything.</summary>
     /// <param name="digest">The digest of the image to deploy, or null if the registry does not have it.</param>
     /// <returns>The plan's warnings.</returns>
-    public async Task<KeyValuePair<string, string>[]> CheckAsync(string? digest, CancellationToken cancellation)
+    public async Task<IReadOnlyList<Problem>> CheckAsync(string? digest, CancellationToken cancellation)
     {
         if (_declared.Count == 0) return [];
 
@@ -82,8 +82,7 @@ internal sealed class ClusterDeclarations(StageContext context)
         }
 
         var plan = await PlanAsync(cluster, cancellation, isNew, keepsImage);
-        var warnings = DeclarationsPlanner.WarningsIn(plan.Text);
-        return [.. warnings.Select(warning => KeyValuePair.Create(StageOutcome.Warning, warning))];
+        return plan.Warnings;
     }
 
     /// <summary>Refuses before the roll what would fail after it, such as a reference to a missing policy.</summary>

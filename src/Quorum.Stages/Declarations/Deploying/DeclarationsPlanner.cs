@@ -13,25 +13,18 @@ namespace Quorum.Declarations.Deploying;
 /// <summary>Writes the part of a plan that tells what applying <c>cluster/</c> would change.</summary>
 internal sealed class DeclarationsPlanner(QuorumSettings settings, IReadOnlyList<Definition> declared)
 {
-    private const string WarningPrefix = "warning: ";
     private const string NoCluster = "there is no cluster to ask";
-
-    public static string Text(IEnumerable<string> lines) => string.Concat(lines.Select(line => $"{line}\n"));
-
-    public static IEnumerable<string> WarningsIn(string plan) => plan.Split('\n')
-        .Where(line => line.StartsWith(WarningPrefix, StringComparison.Ordinal))
-        .Select(line => line[WarningPrefix.Length..]);
 
     /// <param name="keepsImage">Whether the nodes will keep the image that they run.</param>
     /// <exception cref="StageException">A file is refused.</exception>
-    public async Task<(string Text, bool Changes)> PlanAsync(
+    public async Task<DeclaredPlan> PlanAsync(
         ProvisionedCluster? cluster, bool isNew, bool keepsImage, CancellationToken cancellation)
     {
         if (cluster is null) return PlanWithoutCluster(NoCluster, isNew);
 
         var (content, whyUnread) = await TryReadAsync(cluster, cancellation);
         if (whyUnread is not null) return PlanWithoutCluster(whyUnread, isNew && whyUnread == NoCluster);
-        if (content is null) return ("", false);
+        if (content is null) return DeclaredPlan.Empty;
 
         var triedLogins = await LoginProbe.TryAsync(cluster, content, declared, cancellation);
         List<string> notCompared = triedLogins ? [] : ["not compared: the users' passwords, which this run cannot try"];
@@ -39,14 +32,14 @@ internal sealed class DeclarationsPlanner(QuorumSettings settings, IReadOnlyList
 
         var set = ChangesThatFit(content);
         var simulationWarnings = await SimulateAsync(cluster, content, keepsImage, cancellation);
-        return (Text([.. set.Lines(), .. notCompared, .. Warnings(content), .. simulationWarnings]), set.Acts);
+        return new([.. set.Lines(), .. notCompared], [.. Warnings(content), .. simulationWarnings], set.Acts);
     }
 
     /// <summary>
     /// Checks the files without asking a cluster. A new cluster has the Basic licence, unless it asks for a trial.
     /// </summary>
     /// <exception cref="StageException">A file is refused.</exception>
-    public IEnumerable<string> WarningsWithoutCluster(bool isNew)
+    public IEnumerable<Problem> WarningsWithoutCluster(bool isNew)
     {
         var nodeSettings = DeclarationsReader.NodeSettings(settings);
         var licence = nodeSettings.GetValueOrDefault("xpack.license.self_generated.type");
@@ -73,12 +66,12 @@ internal sealed class DeclarationsPlanner(QuorumSettings settings, IReadOnlyList
         }
     }
 
-    private (string Text, bool Changes) PlanWithoutCluster(string why, bool isNew)
+    private DeclaredPlan PlanWithoutCluster(string why, bool isNew)
     {
-        if (declared.Count == 0) return ("", false);
+        if (declared.Count == 0) return DeclaredPlan.Empty;
 
         var steps = declared.Select(definition => $"apply {definition.Id}");
-        return (Text([.. steps, $"not compared: {why}", .. WarningsWithoutCluster(isNew)]), true);
+        return new([.. steps, $"not compared: {why}"], [.. WarningsWithoutCluster(isNew)], Changes: true);
     }
 
     /// <summary>Adds the misfits to a refusal, so that all problems are told at once.</summary>
@@ -94,7 +87,7 @@ internal sealed class DeclarationsPlanner(QuorumSettings settings, IReadOnlyList
         }
     }
 
-    private IEnumerable<string> Warnings(ClusterContent content)
+    private IEnumerable<Problem> Warnings(ClusterContent content)
     {
         var objections = new Objections(content, declared);
         var misfits = Misfits(content);
@@ -103,7 +96,7 @@ internal sealed class DeclarationsPlanner(QuorumSettings settings, IReadOnlyList
         if (refusals.Count > 0) throw ClusterFolder.Refused(refusals);
 
         List<string> warnings = [.. ClusterFolder.Warnings(settings), .. objections.Warnings, .. misfits[false]];
-        return warnings.Select(warning => WarningPrefix + warning);
+        return warnings.Select(warning => Problem.Warning(warning));
     }
 
     /// <returns>The refusals under true, and the warnings under false.</returns>
@@ -119,7 +112,7 @@ internal sealed class DeclarationsPlanner(QuorumSettings settings, IReadOnlyList
     /// <summary>
     /// Lets the cluster judge the changed definitions. What the deployment may cure is only a warning.
     /// </summary>
-    private async Task<IEnumerable<string>> SimulateAsync(
+    private async Task<IEnumerable<Problem>> SimulateAsync(
         ProvisionedCluster cluster, ClusterContent content, bool keepsImage, CancellationToken cancellation)
     {
         var refusals = await DeclarationsSimulation.RefusalsAsync(cluster, content, declared, cancellation);
@@ -130,6 +123,6 @@ internal sealed class DeclarationsPlanner(QuorumSettings settings, IReadOnlyList
         var certain = refusals.FindAll(refusal => !outlook.MayCure(refusal));
         if (certain.Count > 0) throw ClusterFolder.Refused(certain);
 
-        return refusals.Select(refusal => $"{WarningPrefix}as it runs now, {refusal}");
+        return refusals.Select(refusal => Problem.Warning($"as it runs now, {refusal}"));
     }
 }

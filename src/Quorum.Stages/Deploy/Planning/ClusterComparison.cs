@@ -1,7 +1,9 @@
 using Quorum.Cluster;
 using Quorum.Cluster.Deployments;
+using Quorum.Deploy.Guards;
 using Quorum.Foundation;
 using Quorum.History;
+using Quorum.Images;
 using Quorum.Infra;
 using Quorum.Kibana;
 using Quorum.Pipeline;
@@ -26,31 +28,30 @@ internal sealed class ClusterComparison(StageContext context, PlannedCheckout ch
         var present = StackSlots.ClusterOf(state.Graph);
         var infra = await InfraAsync(state.Graph, present, cancellation);
 
-        var obstacles = new Obstacles();
-        var deployed = await context.LookAtDeployedAsync(cancellation);
-        obstacles.Ask(() => deployed.RequireNoNewerRelease(context.Settings));
         var guard = new RemovalGuard(context, confirm: null) { Command = Advice.Deploy, IsPreview = true };
-        obstacles.Add(await guard.RefusalAsync(cancellation));
-        var update = new StackUpdate(context, new Progress<StageProgress>());
-        var stack = await obstacles.AskAsync(() => update.PlanAsync(cancellation));
+        var guarded = new GuardedRun(context, new() { Image = checkout.Image }, new Progress<StageProgress>(), cancellation)
+        {
+            IsPreview = true,
+            Removals = guard,
+        };
+        var problems = await AllGuards.ProblemsAsync(guarded);
+        var stack = await UnlessRefusedAsync(guarded.StackPlanAsync());
 
         var (tag, digest) = await checkout.Image.LookAsync(cancellation);
         var image = digest is null
             ? $"build and push {checkout.Image.Name(tag)}"
             : $"nothing to build or push: {checkout.Image.Name(tag)} is in the registry";
 
-        var roll = await RollPreview.MakeAsync(context, checkout.Image, cancellation);
-        obstacles.Add(roll.Refusal);
-        await AskAboutTheNodesAsync(obstacles, roll.Cluster, cancellation);
-
+        var roll = await guarded.RollAsync();
         var checklist = await context.Versions.ChecklistAsync(roll.Cluster, cancellation);
-        var running = await obstacles.AskAsync(() => context.Versions.RunningAsync(cancellation));
-        var declared = await checkout.Declarations.PlanAsync(roll.Cluster, cancellation, isNew: present is null, keepsImage: !roll.Rolls);
+        var running = await UnlessRefusedAsync(context.Versions.RunningAsync(cancellation));
+        var declared = await guarded.DeclaredAsync();
         var ofDefinitions = declared.Changes && roll.Cluster is not null
             ? await new Removals(context).OfDefinitionsAsync(roll.Cluster, cancellation)
             : null;
         var next = await NextDeployment.ReadAsync(context, tag, cancellation);
         var endings = await PlannedEndings.ReadAsync(context, roll.Cluster, cancellation);
+        string[] warnings = [.. new[] { roll.Held }.OfType<string>(), .. next.Warnings, .. stack?.Warnings ?? [], .. endings.Warnings];
 
         return new(infra, image, infra.Render(DiffOf(infra, stack)), checklist + roll.Text, declared.Text)
         {
@@ -68,10 +69,23 @@ internal sealed class ClusterComparison(StageContext context, PlannedCheckout ch
             Removals = [.. Removals.OfStack(state.Graph, context.Settings.Infra), .. ofDefinitions ?? []],
             WayBack = await guard.WayBackAsync(cancellation),
             Others = [.. endings.Effects(changesFolder: declared.Changes)],
-            Warnings = [.. new[] { roll.Held }.OfType<string>(), .. next.Warnings, .. stack?.Warnings ?? [], .. endings.Warnings],
             Differences = next.Changes(),
-            Refusal = obstacles.Refusal,
+            Problems = [.. problems, .. warnings.Select(warning => Problem.Warning(warning))],
+            Basis = guarded.Unchecked is [] ? null : $"Not checked: {string.Join("; ", guarded.NotChecked)}.",
         };
+    }
+
+    /// <summary>A guard has reported the refusal, and the plan shows the rest.</summary>
+    private static async Task<T?> UnlessRefusedAsync<T>(Task<T> part) where T : class
+    {
+        try
+        {
+            return await part;
+        }
+        catch (StageException)
+        {
+            return null;
+        }
     }
 
     private async Task<InfraPlan> InfraAsync(ResourceGraph stack, InfraOutputs? present, CancellationToken cancellation)
@@ -81,16 +95,6 @@ internal sealed class ClusterComparison(StageContext context, PlannedCheckout ch
         if (present is not null && kept.Infra.Kept.Leaving.Length > 0)
             infra = infra with { Billed = await DrainedAsync(present) };
         return await checkout.PricedAsync(infra, whyNotAsk: null, cancellation);
-    }
-
-    /// <summary>Asks what a deployment asks about the version and the security of the running nodes.</summary>
-    private async Task AskAboutTheNodesAsync(Obstacles obstacles, ProvisionedCluster? cluster, CancellationToken cancellation)
-    {
-        await obstacles.AskAsync(() => context.Versions.RequireAsync(cancellation));
-        if (cluster is null) return;
-
-        await obstacles.AskAsync(() => context.Versions.RequireDataAsync(cluster, ClusterUse.Smoke, cancellation));
-        if (await context.Store.ReadTlsAsync(cancellation) is not null) obstacles.Ask(checkout.RequireTlsToStay);
     }
 
     /// <summary>On an account only the stack knows what is there. Without it, everything would count as new.</summary>

@@ -1,3 +1,4 @@
+using Quorum.Deploy.Guards;
 using Quorum.Foundation;
 using Quorum.History;
 using Quorum.Pipeline;
@@ -25,15 +26,17 @@ internal sealed class DeploymentPlanner(StageContext context)
         var ofTheProfile = GivenSettings.OfTheProfile(Settings).Concat(TierOverlap.Warnings(Settings.Infra.Slots));
 
         // A refusal ends the guards, so a later one may still need a name.
-        var unused = facts is { Slots: not null, Refusal: null } ? Settings.Consent.Unused : [];
+        var refusal = Problem.Refusal(facts.Problems);
+        var warnings = facts.Problems.Where(problem => problem.IsWarning).Select(problem => problem.What);
+        var unused = facts.Slots is not null && refusal is null ? Settings.Consent.Unused : [];
         return new(_checkout.WithWarnings(facts.Image), facts.Resources, facts.Roll, facts.Infra.Mermaid, effects.Count > 0, kept)
         {
             Effects = effects,
             Declared = facts.Declared,
             Kibana = facts.Kibana,
-            Refusal = facts.Refusal,
+            Refusal = refusal,
             Administrator = _checkout.ForAnAdministrator(facts.Stack?.Steps ?? []),
-            Warnings = [.. goesBack, .. facts.Warnings, .. ofTheProfile, .. unused],
+            Warnings = [.. goesBack, .. warnings, .. ofTheProfile, .. unused],
             Basis = facts.Basis,
             Differences = facts.Differences,
         };
@@ -43,10 +46,10 @@ internal sealed class DeploymentPlanner(StageContext context)
     {
         if (EarlierResult.OfPlan(Settings.Root, since) is { } earlier)
         {
-            var comparison = new PlanComparison(Settings, _checkout, earlier);
-            return comparison.IsOfAnotherCluster
+            var before = new EarlierCluster(Settings, earlier);
+            return before.IsOfAnotherCluster
                 ? await UncomparedAsync("the earlier plan is of another cluster, which stays as it is", cancellation)
-                : await comparison.ReadAsync(cancellation);
+                : await new PlanComparison(Settings, _checkout, before).ReadAsync(cancellation);
         }
 
         return await WhyNoAccountAsync(cancellation) is { } why
@@ -93,12 +96,11 @@ internal sealed class DeploymentPlanner(StageContext context)
 
         var image = _checkout.Image.Name(await _checkout.Image.TagAsync(cancellation));
         var declared = await _checkout.Declarations.PlanAsync(cluster: null, cancellation);
-        var obstacles = new Obstacles();
-        obstacles.Ask(context.Versions.RequireVersion);
+        var version = VersionGuards.Judge(new VersionStep(Settings, Running: []));
+        var pin = _checkout.Image.MissingPin is { } missing ? Problem.Warning($"Deploy needs a pin first: {missing}") : null;
         return new(infra, image, infra.Render(), $"not known yet: {why}{Environment.NewLine}", declared.Text)
         {
-            Refusal = obstacles.Refusal,
-            Warnings = _checkout.MissingPin is { } pin ? [$"Deploy needs a pin first: {pin}"] : [],
+            Problems = [.. new[] { version, pin }.OfType<Problem>()],
             Basis = $"Compared with nothing, because {why.TrimEnd('.')}.",
         };
     }

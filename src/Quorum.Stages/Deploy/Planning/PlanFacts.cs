@@ -43,11 +43,10 @@ internal sealed record PlanFacts(InfraPlan Infra, string Image, string Resources
     /// <summary>The effects that only this kind of comparison can see.</summary>
     public IReadOnlyList<PlanEffect> Others { get; init; } = [];
 
-    public IReadOnlyList<string> Warnings { get; init; } = [];
+    /// <summary>The refusals and the warnings.</summary>
+    public IReadOnlyList<Problem> Problems { get; init; } = [];
 
-    public StageException? Refusal { get; init; }
-
-    /// <summary>A sentence on what the checkout was compared with, unless that is the cluster.</summary>
+    /// <summary>Says what the plan could not compare or check.</summary>
     public string? Basis { get; init; }
 
     /// <summary>The settings, files and definitions that change, in the words of the history.</summary>

@@ -21,20 +21,6 @@ internal sealed class PlannedCheckout(StageContext context)
 
     public ClusterDeclarations Declarations { get; } = new(context);
 
-    /// <summary>Why an account refuses the base images; null when they are pinned, and on the embedded AWS.</summary>
-    public StageException? MissingPin
-    {
-        get
-        {
-            var obstacles = new Obstacles();
-            var pins = BaseLock.Read(Settings.Root);
-            var needsPins = Settings.Cloud == CloudKind.Aws;
-            foreach (var image in new[] { Image, Image.Kibana }.OfType<PlannedImage>())
-                obstacles.Ask(() => pins.DigestOf(image.Settings.BaseImage, needsPins));
-            return obstacles.Refusal;
-        }
-    }
-
     private QuorumSettings Settings => context.Settings;
 
     /// <summary>Returns what a later plan is compared with.</summary>
@@ -47,7 +33,7 @@ internal sealed class PlannedCheckout(StageContext context)
             Commit = new Checkout(Settings.Root).Head(),
             Version = Settings.ElasticsearchVersion,
             Security = Settings.Security,
-            Unpinned = MissingPin is null ? null : Settings.BaseImage,
+            Unpinned = Image.MissingPin is null ? null : Settings.BaseImage,
             Revisions = new SlotRevisions(Settings, infra.Graph, tag).Hashes,
             Manifest = new(context.Wanted.Whole.ToStored()),
         };
@@ -56,13 +42,6 @@ internal sealed class PlannedCheckout(StageContext context)
     {
         var prices = await Prices.ForAsync(Settings, context.Clock, infra.Products, cancellation, whyNotAsk);
         return infra with { Prices = prices };
-    }
-
-    /// <summary>Refuses settings that would take TLS from a cluster that has it.</summary>
-    public void RequireTlsToStay()
-    {
-        var isWanted = Settings.Security == "on";
-        SecurityChoice.Decide(new(isWanted, Settings.Cloud, HasMaterial: true, Formed: true, ImageHasSecurity: true));
     }
 
     public string WithWarnings(string image)

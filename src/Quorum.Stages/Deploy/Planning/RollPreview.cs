@@ -40,6 +40,12 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
     /// <summary>Says that a rollback stands, so that the nodes keep their configuration. It is null when none does.</summary>
     public string? Held { get; private init; }
 
+    /// <summary>The rule that would halt the roll before its first stop.</summary>
+    public Finding? Halt { get; init; }
+
+    /// <summary>The first rule that the roll would have to wait for.</summary>
+    public Finding? Wait { get; private init; }
+
     /// <summary>
     /// Makes the preview. It only reads, as the smoke user, so that read-only rights are enough for a plan.
     /// </summary>
@@ -75,6 +81,7 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
         {
             Text = $"{before}restart {Words.List(names)} on new instances, {SpotRoll.Reason}\n",
             Rolls = true,
+            Refusal = Refusal ?? await SecondVolumeAsync(context, names, cancellation),
             Restarts = [.. Restarts, .. SlotNote.Each(names, SpotRoll.Reason)],
         };
     }
@@ -94,7 +101,7 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
         if (secrets.Count > 0) lines += $"restart {Words.List(secrets.Select(slot => slot.Key))} {forTheKeystore}\n";
 
         var rolls = rollback.IsUnfinished || renews || secrets.Count > 0 || lives is { IsCaDue: true };
-        return new(lines, rolls, cluster, lives?.Refusal() ?? rollback.Refusal(changesSlots))
+        return new(lines, rolls, cluster, rollback.Refusal(changesSlots))
         {
             Restarts =
             [
@@ -114,7 +121,6 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
 
         var lives = await cluster.Certificates.ReadAsync(cancellation);
         var (steps, refusal) = await new ShapeChange(context, cluster).PlanAsync(cancellation);
-        refusal ??= lives?.Refusal();
 
         var roll = await RestartsAsync(context, cluster, image, steps, lives?.NextRenewal, cancellation);
         var types = await new NewInstanceTypes(context, cluster).FindAsync(cancellation);
@@ -139,6 +145,7 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
         if (roll?.Refusal is { } unfit)
             refusal ??= ShapeChange.Refusal("Nothing was changed, because a slot could not keep its shards", [unfit]);
         refusal ??= AllowedInVain(context, roll);
+        refusal ??= await SecondVolumeAsync(context, types.Select(slot => slot.Name), cancellation);
 
         var rolls = changes.Count > 0 || roll is { NothingToDo: false } || lives is { IsCaDue: true };
         var why = image.Digest == UnknownDigest ? SlotNote.NewImage : SlotNote.NewDefinition;
@@ -160,8 +167,19 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
             .. SlotNote.Each(rolled, why),
             .. SlotNote.Each(getsCertificate ? staying : [], SlotNote.NewCertificate),
         ];
-        return new(text, rolls, cluster, refusal) { Restarts = restarts };
+
+        // New slots and larger volumes come before the restarts, and may end what blocks them now.
+        var keepsShape = steps.Count == 0 && !LargerVolumes(context, cluster.Infra).Any();
+        return new(text, rolls, cluster, refusal)
+        {
+            Restarts = restarts,
+            Halt = keepsShape ? roll?.Halt : null,
+            Wait = roll?.Steps.FirstOrDefault(step => step.TakesDown)?.Blocked,
+        };
     }
+
+    private static Task<StageException?> SecondVolumeAsync(StageContext context, IEnumerable<string> slots, CancellationToken stop) =>
+        new SecondVolumes(context.Aws.Ec2, context.Settings, stop).RefusalAsync([.. slots]);
 
     /// <summary>A version that is allowed by name passes the first stages, but the roll's rule may still refuse it.</summary>
     private static StageException? AllowedInVain(StageContext context, RollPlan? roll)

@@ -1,6 +1,7 @@
 using System.Text.Json.Serialization;
 using Quorum.Clients.Git;
 using Quorum.Foundation;
+using Quorum.Infra.Export;
 
 namespace Quorum.Running.Unfinished;
 
@@ -58,6 +59,10 @@ internal sealed record WorkRecord(string Command, string By, DateTimeOffset Sinc
         option.Name.StartsWith('-') ? option.Value ?? "true" : option.Value;
 
     /// <summary>Returns the command with its own options, for a sentence.</summary>
+    /// <summary>Returns the refusal of a command that cannot run before this work is finished.</summary>
+    public StageException MustWait() =>
+        new($"Nothing was changed, because {this} is not finished. It was {Origin}.", $"{Finish}, then {Advice.Again}");
+
     public override string ToString()
     {
         var words = (Options ?? []).SelectMany(option => new[] { option.Name, option.Value }).OfType<string>();

@@ -1,0 +1,138 @@
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Input.Settings;
+using Quorum.Rollout;
+
+using static Quorum.Deploy.Guards.Before;
+
+namespace Quorum.Deploy.Guards;
+
+/// <summary>Every guard of a deployment, in the order in which a deployment first meets them.</summary>
+internal static class AllGuards
+{
+    private const string Allow = "--allow", SkipRules = "--skip-rules";
+
+    public static readonly IReadOnlyList<Guard> InOrder =
+    [
+        Guard.Of("account", Build | Push | Provision, AccountGuards.RequireAccountAsync) with { Consent = SkipRules },
+
+        // A hotfix may have raised the version. Only the first of these two refusals lets a job renew the certificates.
+        Guard.Of("history", Build | Provision | Rolling, HistoryGuards.ReadChangesAsync, HistoryGuards.Judge, HistoryGuards.List) with
+        {
+            Consent = "--confirm",
+        },
+        Guard.Of("version", Build | Push | Rolling, VersionGuards.ReadStepAsync, VersionGuards.Judge, VersionGuards.Note) with
+        {
+            Consent = "--allow-versions",
+            Since = earlier => VersionGuards.Judge(earlier.VersionStep) is { } step ? earlier.WithConsentInTheProfile(step) : null,
+        },
+        Guard.Of("base-image", Build, ImageGuards.RequirePinsAsync) with { IsPartOfTheWork = true, Since = earlier => earlier.Pins() },
+        Guard.Of("kibana-image", Build, ImageGuards.RequireKibanaAsync) with { MayStayUnchecked = true },
+        Guard.Of("rollback", Build, HistoryGuards.ReadNextAsync, HistoryGuards.Judge) with { Consent = Allow, IsPartOfTheWork = true },
+
+        Guard.Of("release", Push, HistoryGuards.RequireReleaseAsync) with { Consent = Allow, IsPartOfTheWork = true },
+        Guard.Of("other-work", Push, HistoryGuards.ReadOtherWorkAsync, HistoryGuards.Judge) with
+        {
+            IsPartOfTheWork = true,
+            MayStayUnchecked = true,
+        },
+        Guard.Of("own-stack", Push, AccountGuards.RequireOwnStackAsync) with { Since = earlier => earlier.OtherStack() },
+        Guard.Of("image-scan", Push, ImageGuards.RequireScanAsync) with { IsPartOfTheWork = true, MayStayUnchecked = true },
+
+        Guard.Of("lost-secrets", Provision, SecretGuards.ReadLossAsync, SecretGuards.Judge) with
+        {
+            Consent = Allow,
+            MayStayUnchecked = true,
+        },
+        Guard.Of("stack-update", Provision, run => run.StackPlanAsync()) with
+        {
+            Consent = Allow,
+            IsPartOfTheWork = true,
+            Since = earlier => earlier.UnsafeUpdate(),
+        },
+        Guard.Of("tls", Provision, SecretGuards.ReadTlsAsync, SecretGuards.KeepsTls) with
+        {
+            IsPartOfTheWork = true,
+            Since = earlier => earlier.HadTls ? SecretGuards.KeepsTls(earlier.Settings) : null,
+        },
+        Guard.Of("https-certificate", Provision, SecretGuards.RequireHttpsAsync) with { IsPartOfTheWork = true, MayStayUnchecked = true },
+
+        Guard.Of("certificates", Rolling, SecretGuards.ReadLivesAsync, SecretGuards.Judge) with { MayStayUnchecked = true },
+        Guard.Of("task-conditions", Rolling, NodeGuards.RequireConditionsAsync) with { Consent = SkipRules, MayStayUnchecked = true },
+        Guard.Of("own-data", Rolling, NodeGuards.ReadWhyApartAsync, NodeGuards.OwnData) with { MayStayUnchecked = true },
+        Guard.Of("security-index", Rolling, NodeGuards.ReadWhyRedAsync, NodeGuards.SecurityIndex) with { MayStayUnchecked = true },
+
+        Guard.Of("kibana", FirstStop, NodeGuards.RequireKibanaAsync) with { MayStayUnchecked = true },
+        Guard.Of("definitions", FirstStop, NodeGuards.RequireDefinitionsAsync),
+        Guard.Of("upgrade-data", FirstStop, VersionGuards.ReadDataAsync, VersionGuards.Judge, VersionGuards.Note) with
+        {
+            Consent = SkipRules,
+        },
+        Guard.Of("roll", FirstStop, NodeGuards.ReadRollAsync, NodeGuards.Judge) with
+        {
+            Consent = SkipRules,
+            IsPartOfTheWork = true,
+            Since = earlier => earlier.ImpossibleRoll(),
+        },
+    ];
+
+    /// <summary>Asks the guards of a stage or of its dry run, and stops at the first refusal.</summary>
+    public static async Task RequireAsync(GuardedRun run, Before stage)
+    {
+        // A dry run starts no embedded AWS, and each stage says so.
+        if (run.IsPreview && await run.Context.IsLocalCloudDownAsync(run.Cancellation)) return;
+
+        foreach (var guard in InOrder.Where(guard => guard.Stages.HasFlag(stage) && (run.IsPreview || !guard.IsPartOfTheWork)))
+        {
+            if (await AskAsync(guard, run with { Stage = stage }) is not { } problem) continue;
+            if (Problem.Refusal([problem]) is { } refusal) throw refusal;
+
+            run.Warnings.Add(problem);
+        }
+    }
+
+    /// <summary>Asks every guard, so that a plan reports all problems at once.</summary>
+    public static async Task<List<Problem>> ProblemsAsync(GuardedRun run)
+    {
+        var problems = new List<Problem?>();
+        foreach (var guard in InOrder)
+        {
+            try
+            {
+                problems.Add(await AskAsync(guard, run));
+            }
+            catch (StageException unread)
+            {
+                problems.Add(Problem.Of(unread));
+            }
+        }
+
+        return [.. problems.OfType<Problem>()];
+    }
+
+    /// <summary>Asks the guards that can take their facts from an earlier plan.</summary>
+    public static List<Problem> Problems(PlannedChange earlier) =>
+    [
+        .. from guard in InOrder
+           let problem = guard.Since?.Invoke(earlier)
+           where problem is not null
+           select problem.Remedy.Uses(guard.Consent) ? earlier.WithConsentInTheProfile(problem) : problem,
+    ];
+
+    private static async Task<Problem?> AskAsync(Guard guard, GuardedRun run)
+    {
+        try
+        {
+            return await guard.Ask(run);
+        }
+        catch (Exception unread) when (run.IsPreview && guard.MayStayUnchecked && IsAFailedRead(unread))
+        {
+            run.Unchecked.Add((guard.Name, unread.Message));
+            return null;
+        }
+    }
+
+    private static bool IsAFailedRead(Exception failure) =>
+        failure is StageException or ElasticsearchException or RefusedPortException or TransientPortException
+            or Amazon.Runtime.AmazonServiceException;
+}

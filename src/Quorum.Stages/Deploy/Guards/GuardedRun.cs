@@ -1,0 +1,92 @@
+using Quorum.Cluster;
+using Quorum.Declarations.Deploying;
+using Quorum.Deploy.Planning;
+using Quorum.Foundation;
+using Quorum.History;
+using Quorum.Images;
+using Quorum.Pipeline;
+using Quorum.Roll;
+using Quorum.Rollout;
+using Quorum.Running;
+using Quorum.Secrets;
+using Quorum.Settings;
+using Quorum.Stack;
+using Quorum.Stack.Engines;
+
+namespace Quorum.Deploy.Guards;
+
+/// <summary>What the guards know of a stage, of its dry run or of a plan, and what they leave for its outcome.</summary>
+internal sealed record GuardedRun(
+    StageContext Context, RunResults Results, IProgress<StageProgress> Progress, CancellationToken Cancellation)
+{
+    public GuardedRun(CommandRun run) : this(run.Context, run.Results, run.Progress, run.Cancellation)
+    {
+    }
+
+    public bool IsPreview { get; init; }
+
+    /// <summary>It is null in a plan, which covers all stages.</summary>
+    public Before? Stage { get; init; }
+
+    /// <summary>Compares the checkout's history with what is deployed. It is null when the run does not reach the cluster.</summary>
+    public RemovalGuard? Removals { get; init; }
+
+    public List<KeyValuePair<string, string>> Notes { get; } = [];
+
+    public List<Problem> Warnings { get; } = [];
+
+    public List<(string Guard, string Why)> Unchecked { get; } = [];
+
+    public QuorumSettings Settings => Context.Settings;
+
+    public PlannedImage Image => Results.Image ??= new(Context);
+
+    public ClusterDeclarations Declarations => field ??= new(Context);
+
+    /// <summary>A preview logs in as the user that may only read.</summary>
+    public ClusterUse Use => IsPreview ? ClusterUse.Smoke : ClusterUse.Deploy;
+
+    public IEnumerable<string> NotChecked =>
+        Unchecked.GroupBy(each => each.Why, each => each.Guard).Select(guards => $"{Words.List(guards)} ({guards.Key})");
+
+    /// <returns>Null in the preview of a first deployment.</returns>
+    public async Task<ProvisionedCluster?> ClusterAsync()
+    {
+        try
+        {
+            return Results.Cluster ?? (Results.Found = await Context.FindClusterAsync(Cancellation));
+        }
+        catch (StageException none) when (IsPreview && none is not WrongStackException)
+        {
+            return null;
+        }
+    }
+
+    public Task<StackPlan> StackPlanAsync() => Once(() => new StackUpdate(Context, Progress).PlanAsync(Cancellation));
+
+    public Task<RollPreview> RollAsync() => Once(() => RollPreview.MakeAsync(Context, Image, Cancellation));
+
+    public Task<DeclaredPlan> DeclaredAsync() => Once(async () =>
+    {
+        var roll = await RollAsync();
+        return await Declarations.PlanAsync(roll.Cluster, Cancellation, isNew: roll.Cluster is null, keepsImage: !roll.Rolls);
+    });
+
+    /// <summary>Keeps the workflows' read-only role from sending a call that AWS would deny, and that an audit would report.</summary>
+    public async Task RequireMoreThanThePlansRoleAsync()
+    {
+        if (IsPreview && await Context.HasRoleAsync("nightly", Cancellation))
+            throw new RefusedPortException("the plan's role may not read what they need");
+    }
+
+    public StageOutcome AddTo(StageOutcome outcome) =>
+        outcome.With([.. Notes]).Warn([.. Warnings, .. NotChecked.Select(guards => Problem.Warning($"not checked: {guards}"))]);
+
+    /// <summary>A preview changes nothing, so its guards and its text share each of these for the whole run.</summary>
+    private T Once<T>(Func<T> make) where T : class
+    {
+        var known = Results.Of<T>() ?? make();
+        Results.Keep(known);
+        return known;
+    }
+}

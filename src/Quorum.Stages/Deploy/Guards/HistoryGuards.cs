@@ -1,0 +1,41 @@
+using Quorum.Cluster.Deployments;
+using Quorum.Cluster.Records;
+using Quorum.Foundation;
+using Quorum.History;
+using Quorum.Images;
+using Quorum.Running.Unfinished;
+
+namespace Quorum.Deploy.Guards;
+
+/// <summary>Keeps a deployment from undoing the work of other runs.</summary>
+internal static class HistoryGuards
+{
+    public static async Task<Foreign?> ReadChangesAsync(GuardedRun run) => run.Removals is { } removals
+        ? new(removals.Judge, await removals.ReadChangesAsync(run.Cancellation, onlyTheStack: run.Stage == Before.Provision))
+        : null;
+
+    public static Problem? Judge(Foreign foreign) => Problem.Of(foreign.Judge.Refusal(foreign.Changes));
+
+    public static void List(GuardedRun run, Foreign foreign) => run.Removals!.List(foreign.Changes);
+
+    public static async Task<NextDeployment?> ReadNextAsync(GuardedRun run) => run.Removals is null
+        ? null
+        : await NextDeployment.ReadAsync(run.Context, await run.Image.TagAsync(run.Cancellation), run.Cancellation);
+
+    public static Problem? Judge(NextDeployment next) => Problem.Of(next.Refusal);
+
+    public static async Task RequireReleaseAsync(GuardedRun run) =>
+        (await run.Context.LookAtDeployedAsync(run.Cancellation)).RequireNoNewerRelease(run.Settings);
+
+    public static async Task<OtherWork?> ReadOtherWorkAsync(GuardedRun run) => new(
+        await new OtherRun(run.Context).HolderAsync(run.Cancellation), await run.Context.UnderWay.ReadAsync(run.Cancellation) ?? []);
+
+    /// <summary>A run that is at work will probably have ended when the deployment begins.</summary>
+    public static Problem? Judge(OtherWork work) => work.Holder is not null
+        ? Problem.Warning($"{work.Holder} holds the cluster's lock, so a deployment must wait, and may then find the cluster changed")
+        : Problem.Of(work.Unfinished.FirstOrDefault(earlier => AllWorks.Meet(Advice.Deploy, earlier) == Meeting.Waits)?.MustWait());
+
+    internal sealed record Foreign(RemovalJudge Judge, List<ForeignChanges> Changes);
+
+    internal sealed record OtherWork(string? Holder, IReadOnlyList<WorkRecord> Unfinished);
+}

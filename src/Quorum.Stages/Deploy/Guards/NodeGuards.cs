@@ -1,0 +1,121 @@
+using Quorum.Clients.Aws;
+using Quorum.Clients.Internet;
+using Quorum.Cluster;
+using Quorum.Cluster.Records;
+using Quorum.Deploy.Planning;
+using Quorum.Foundation;
+using Quorum.Images;
+using Quorum.Kibana;
+using Quorum.Pipeline;
+using Quorum.Roll;
+using Quorum.Rollout;
+using Quorum.Running;
+using Quorum.Secrets;
+using Quorum.Status;
+using Quorum.Verification;
+
+namespace Quorum.Deploy.Guards;
+
+/// <summary>Refuses a roll that would stop nodes and then fail.</summary>
+internal static class NodeGuards
+{
+    /// <summary>Checks what the slots' tasks need, with the permissions of the task execution role.</summary>
+    public static async Task RequireConditionsAsync(GuardedRun run)
+    {
+        if (await run.ClusterAsync() is not { } cluster) return;
+
+        await run.RequireMoreThanThePlansRoleAsync();
+        var skipped = RollPolicies.For(run.Settings).SkipRules;
+        if (!run.IsPreview && cluster.ThroughSsm && !skipped.Contains("bastion"))
+        {
+            var isNew = !await cluster.HasFormedAsync(run.Cancellation);
+            await cluster.Connections.Bastion.AwaitAsync(isNew, run.Progress, run.Cancellation);
+        }
+
+        using var downloads = new HttpClient(Wire.Through(CaBundle.Handler()));
+        var reader = new VerifyReader(run.Context.Aws, run.Settings, cluster.Infra, downloads, run.Context.Clock);
+        var image = run.Results.Pushed?.ByDigest ?? await ImageInTheRegistryAsync(run);
+        var facts = await reader.ReadForARollAsync(image, run.Cancellation, write: !run.IsPreview);
+        try
+        {
+            run.Notes.Add(Preflight.Require(facts, Preflight.BeforeTheRoll, skipped, run.Progress));
+        }
+        catch (StageException) when (run.IsPreview)
+        {
+            if (facts.RoleSession.Error is { } denied) throw new RefusedPortException(denied);
+            await RequireNothingToRepairAsync(run);
+            throw;
+        }
+    }
+
+    public static async Task<DiagnosedProblem?> ReadWhyApartAsync(GuardedRun run) =>
+        await run.ClusterAsync() is { } cluster ? await cluster.Status.WhyApartAsync(run.Use, run.Cancellation) : null;
+
+    /// <summary>A roll would restart such slots, and then wait for them in vain.</summary>
+    public static Problem? OwnData(DiagnosedProblem problem) =>
+        problem.Name is "other-cluster" or "earlier-cluster" or "quorum-lost" ? Untouched(problem) : null;
+
+    public static async Task<DiagnosedProblem?> ReadWhyRedAsync(GuardedRun run) =>
+        await AnsweringAsync(run) is { } cluster ? await cluster.Status.WhyRedAsync(run.Use, run.Cancellation) : null;
+
+    /// <summary>Without that index no user can be checked or created, and a roll would wait in vain for a green cluster.</summary>
+    public static Problem? SecurityIndex(DiagnosedProblem problem) => problem.Name == Diagnosis.SecurityIsLost ? Untouched(problem) : null;
+
+    public static async Task RequireKibanaAsync(GuardedRun run)
+    {
+        if (run.IsPreview && !run.Settings.Kibana) return;
+        if ((await run.ClusterAsync())?.Kibana is not { } kibana || await AnsweringAsync(run) is null) return;
+
+        await run.RequireMoreThanThePlansRoleAsync();
+        try
+        {
+            await kibana.RequireWayAsync(run.Cancellation);
+        }
+        catch (StageException) when (run.IsPreview)
+        {
+            await RequireNothingToRepairAsync(run);
+            throw;
+        }
+    }
+
+    public static async Task RequireDefinitionsAsync(GuardedRun run)
+    {
+        if (run.IsPreview) await run.DeclaredAsync();
+        else if (await AnsweringAsync(run) is { } cluster) await run.Declarations.RequireAsync(cluster, run.Cancellation);
+    }
+
+    public static async Task<RollPreview?> ReadRollAsync(GuardedRun run)
+    {
+        var roll = await run.RollAsync();
+
+        // What blocks the roll now may be a step of the run that holds the lock.
+        var mayPass = roll.Halt is not null && await new OtherRun(run.Context).HolderAsync(run.Cancellation) is not null;
+        return mayPass ? roll with { Halt = null } : roll;
+    }
+
+    public static Problem? Judge(RollPreview roll)
+    {
+        if (roll.Refusal is not null) return Problem.Of(roll.Refusal);
+        if (roll.Halt is { } halt) return new($"The roll would halt before it stops a node, by {halt.Name}: {halt.Text}", halt.WayOut);
+
+        return roll.Wait is { } wait ? Problem.Warning($"the roll would wait, and halt if this lasts: {wait.Text}") : null;
+    }
+
+    private static async Task<string?> ImageInTheRegistryAsync(GuardedRun run) =>
+        await run.Image.LookAsync(run.Cancellation) is (_, { } digest) ? $"{run.Settings.RepositoryName}@{digest}" : null;
+
+    /// <summary>A cluster that does not answer is not checked, because the roll may be what repairs it.</summary>
+    private static async Task<ProvisionedCluster?> AnsweringAsync(GuardedRun run) =>
+        await run.ClusterAsync() is { } cluster && await cluster.WhyAwayAsync(run.Use, run.Cancellation) is null ? cluster : null;
+
+    /// <summary>A preview sees the account before ProvisionInfra has run, so what fails there may pass afterwards.</summary>
+    private static async Task RequireNothingToRepairAsync(GuardedRun run)
+    {
+        var lost = await LostParameters.FindAsync(run.Context, run.Cancellation);
+        if (lost.All.Count > 0 || !(await run.StackPlanAsync()).IsEmpty)
+            throw new TransientPortException("a check fails now, but ProvisionInfra runs first and may repair that");
+    }
+
+    private static Problem? Untouched(DiagnosedProblem problem) => Problem.Of(
+        new StageException($"No slot was touched, because {problem}.", problem.Remedy) { IsHeldBySlot = problem.Name == "other-cluster" });
+}

@@ -1,0 +1,77 @@
+using Quorum.Certificates;
+using Quorum.Cluster;
+using Quorum.Foundation;
+using Quorum.Secrets;
+using Quorum.Settings;
+
+namespace Quorum.Deploy.Guards;
+
+/// <summary>Refuses a deployment whose keys or certificates are lost, expired or wrong.</summary>
+internal static class SecretGuards
+{
+    public static async Task<Loss?> ReadLossAsync(GuardedRun run)
+    {
+        await run.RequireMoreThanThePlansRoleAsync();
+        var lost = await LostParameters.FindAsync(run.Context, run.Cancellation);
+        var signed = lost.OfTasks.Where(name => name == lost.Names.TrustedCas || IsOfASlot(name)).ToList();
+
+        // The manual allows deleting the CA's key. Then only the nodes still have what it has signed.
+        var store = new SecretStore(run.Context.Aws.Ssm, Redaction.Shared);
+        var canSign = signed is [] || await store.ReadAsync(lost.Names.CurrentCa, run.Cancellation) is not null;
+        return new(run.Settings, lost, canSign ? [] : signed);
+
+        static bool IsOfASlot(string name) => name.Split('/') is [.., "tls", _, _, "certificate" or "key"];
+    }
+
+    public static Problem? Judge(Loss loss)
+    {
+        var keys = LostKey.Among(loss.Lost);
+        if (!keys.TrueForAll(key => loss.Settings.Consent.Allows(key.Allowed)))
+        {
+            return new(
+                $"The infrastructure was not changed: SSM has lost {Words.List(keys.Select(key => key.Parameter))}, "
+                    + "and a new key cannot read what the former one has encrypted.",
+                LostKey.WaysOut(keys));
+        }
+
+        if (loss.WithoutSigner is []) return null;
+
+        return new(
+            $"The infrastructure was not changed: SSM has lost {Words.List(loss.WithoutSigner)}, and without the CA's key "
+                + $"({loss.Lost.Names.CurrentCa}) it cannot be made again.",
+            $"restart no slot; store the CA's key again, or copy ca.crt, node.crt or node.key from the slot's running "
+                + $"container into the lost parameter (aws ssm put-parameter), then {Advice.Again}");
+    }
+
+    /// <returns>The settings, if the cluster has TLS.</returns>
+    public static async Task<QuorumSettings?> ReadTlsAsync(GuardedRun run) =>
+        await run.ClusterAsync() is null || await run.Context.Store.ReadTlsAsync(run.Cancellation) is null ? null : run.Settings;
+
+    public static Problem? KeepsTls(QuorumSettings settings) => Problem.Of(() =>
+        SecurityChoice.Decide(new(settings.Security == "on", settings.Cloud, HasMaterial: true, Formed: true, ImageHasSecurity: true)));
+
+    public static async Task RequireHttpsAsync(GuardedRun run)
+    {
+        var source = run.Settings.Infra.HttpsCertificate;
+        if (source.Length == 0 || await ReadTlsAsync(run) is null || await run.ClusterAsync() is not { } cluster) return;
+
+        await run.RequireMoreThanThePlansRoleAsync();
+        var choice = new HttpsChoice(cluster.Secrets.Store, cluster.Secrets.Names, cluster.Infra, run.Context.Clock);
+        await choice.ReadAsync(source, run.Cancellation);
+    }
+
+    /// <summary>ProvisionInfra corrects the noted dates. A real run that has skipped that stage does so here.</summary>
+    public static async Task<CertificateLives?> ReadLivesAsync(GuardedRun run)
+    {
+        if (await run.ClusterAsync() is not { } cluster) return null;
+
+        return run.IsPreview || run.Results.Infra is not null
+            ? await cluster.Certificates.ReadAsync(run.Cancellation)
+            : await cluster.Renewal(run.Progress).CorrectDatesAsync(run.Cancellation);
+    }
+
+    public static Problem? Judge(CertificateLives lives) => Problem.Of(lives.Refusal());
+
+    /// <param name="WithoutSigner">The lost certificates that nothing can sign again.</param>
+    internal sealed record Loss(QuorumSettings Settings, LostParameters Lost, List<string> WithoutSigner);
+}

@@ -1,0 +1,25 @@
+using Quorum.Cluster;
+using Quorum.Foundation;
+using Quorum.Verification;
+
+namespace Quorum.Deploy.Guards;
+
+/// <summary>Refuses a version of Elasticsearch that the nodes or their data would not survive.</summary>
+internal static class VersionGuards
+{
+    public static async Task<VersionStep?> ReadStepAsync(GuardedRun run) => await run.Context.Versions.ReadStepAsync(run.Cancellation);
+
+    public static Problem? Judge(VersionStep step) => Problem.Of(() => step.Require());
+
+    public static void Note(GuardedRun run, VersionStep step)
+    {
+        if (run.Stage != Before.Rolling) run.Notes.Add(step.Require());
+    }
+
+    public static async Task<UpgradeData?> ReadDataAsync(GuardedRun run) =>
+        await run.ClusterAsync() is { } cluster ? await run.Context.Versions.ReadDataAsync(cluster, run.Use, run.Cancellation) : null;
+
+    public static Problem? Judge(UpgradeData data) => Problem.Of(() => data.Require());
+
+    public static void Note(GuardedRun run, UpgradeData data) => run.Notes.Add(new("Data before the upgrade", data.Require()));
+}

@@ -1,0 +1,39 @@
+using System.Text.Json;
+using Quorum.Pipeline;
+using Quorum.Provisioning;
+using Quorum.Settings;
+using Quorum.Stack;
+using Quorum.Stack.Engines;
+using Quorum.Stack.Graph;
+
+namespace Quorum.Deploy.Planning;
+
+/// <summary>The cluster that an earlier plan describes.</summary>
+internal sealed class EarlierCluster(QuorumSettings settings, KeptPlan earlier)
+{
+    public KeptPlan Plan => earlier;
+
+    public ResourceGraph Graph { get; } = ResourceGraph.Parse(earlier.Graph.GetRawText());
+
+    public StackPlace Place { get; } = new(settings);
+
+    /// <summary>The settings name another cluster in another stack, which leaves the earlier one alone.</summary>
+    public bool IsOfAnotherCluster => !Place.IsOf(Owner) && !Home.MayBe(Place.Home);
+
+    public InfraOutputs? Present =>
+        field ??= Graph.Outputs.ValueKind == JsonValueKind.Object ? StackSlots.Of(Graph) : null;
+
+    public IReadOnlyList<SlotOutputs> PresentSlots => Present?.Slots ?? [];
+
+    public List<string> Leaving =>
+        [.. PresentSlots.Select(slot => slot.Name).Except(settings.Infra.Slots.Select(slot => slot.Name))];
+
+    public StackOwner Owner => new(Setting("clusterName"), Setting("accountId"), Setting("region"), HasEcsCluster: true);
+
+    public StackHome Home => StackHome.Of(Graph.Stack, Setting("stateBackend"));
+
+    /// <summary>An account takes no image without a pin, so the version of such a plan has never run.</summary>
+    public string[] Running => earlier is { Version: { } version, Unpinned: null } ? [version] : [];
+
+    private string Setting(string key) => Graph.Config.GetValueOrDefault(key, "");
+}

@@ -1,0 +1,113 @@
+using System.Text.RegularExpressions;
+using Quorum.Pipeline;
+using Quorum.Rollout;
+using Quorum.Rollout.Rules;
+using Quorum.Stories.BadDays;
+using Quorum.Stories.Outages;
+using Quorum.Stories.Stack;
+
+namespace Quorum.Stories.Deploy;
+
+/// <summary>
+/// <c>Plan</c> fails exactly when <c>Deploy</c> is refused before it stops a node, and for the same reason. Nobody knows beforehand
+/// how long an obstacle lasts, so it only warns when <c>Deploy</c> would wait or try a repair.
+/// </summary>
+public sealed class PlanAgreementTests
+{
+    private const string Waits = "warning: the roll would wait";
+
+    /// <summary>Each of these is refused by another guard.</summary>
+    private static readonly string[] Sampled = ["quorum-lost", "security-away", "flood-stage"];
+
+    public static IEnumerable<TheoryDataRow<string>> Days =>
+        from day in BadDay.All
+        where day is { NeedsProcess: null, IsLong: false }
+        select new TheoryDataRow<string>(day.Name).WithTrait(Tier.Name, Sampled.Contains(day.Name) ? Tier.Test : Tier.Ci);
+
+    public static TheoryData<string> Outages => [.. Outage.All.Select(outage => outage.Name)];
+
+    [Theory]
+    [MemberData(nameof(Days))]
+    public async Task Plan_OnABadDay_AgreesWithDeploy(string name)
+    {
+        var day = BadDay.All.Single(each => each.Name == name);
+        await using var lab = await Lab.OpenAsync(day.Shape);
+        await day.SetUp(lab);
+
+        // The embedded AWS reports a damaged state once, to whichever command starts it.
+        await lab.RunAsync("LocalUp");
+
+        await AssertAgreementAsync(lab, name);
+    }
+
+    [Theory]
+    [MemberData(nameof(Outages))]
+    [Trait(Tier.Name, Tier.Ci)]
+    public async Task Plan_InAnOutage_AgreesWithDeploy(string name)
+    {
+        await using var lab = await Lab.OpenAsync(Shape.Settled);
+        new StruckSlot(lab, "es-c1").Do(Outage.Named(name).Begin);
+        await lab.Clock.Delay(TimeSpan.FromMinutes(5), lab.Cancellation);
+
+        await AssertAgreementAsync(lab, $"outage-{name}");
+    }
+
+    [Fact]
+    public async Task Plan_WithTheReadOnlyRole_NamesTheGuardsThatItCannotAsk()
+    {
+        await using var lab = await Lab.OpenAsync(Shape.Deployed.With(("InfraOptions", StackChange.WithGitHub)));
+
+        var plan = await lab.RunAsAsync("nightly", "Plan");
+
+        Assert.True(plan.Succeeded, plan.Output);
+        Assert.Contains("Not checked: image-scan, lost-secrets, task-conditions (the plan's role may not read", plan.Output);
+        Assert.DoesNotContain("Not checked", (await lab.MustAsync("Plan")).Output);
+    }
+
+    [Fact]
+    public async Task Plan_BesideAHeldLock_OnlyWarns()
+    {
+        await using var lab = await Lab.OpenAsync(Shape.Deployed);
+        await lab.FillAsync("notes", 1, replicas: 0);
+        lab.ConfigureRecovery("61mb");
+        using var other = new StageContext(lab.Settings, lab.Clock);
+
+        var plan = await other.LockedAsync(() => lab.MustAsync("Plan"), lab.Cancellation);
+
+        Assert.Matches("warning: .* holds the cluster's lock", plan.Output);
+        Assert.Contains("Plan failed: The roll would halt before it stops a node, by zero-replicas", (await lab.RunAsync("Plan")).Output);
+    }
+
+    private static async Task AssertAgreementAsync(Lab lab, string name)
+    {
+        using var recording = new Recording(lab, name);
+        await recording.RunAsync("Status");
+        lab.Configure("thread_pool.write.queue_size: 1234");
+
+        var plan = await recording.RunAsync("Plan");
+        var dryRun = await lab.RunAsync("Deploy --dry-run");
+        var deploy = await recording.RunAsync("Deploy");
+
+        var all = $"{plan.Output}\n{dryRun.Output}\n{deploy.Output}";
+        Assert.True(plan.Succeeded == dryRun.Succeeded, $"The plan and the dry run disagree.\n{all}");
+        if (deploy.Succeeded) Assert.True(plan.Succeeded, $"The plan fails, but Deploy succeeds.\n{all}");
+        else if (!plan.Succeeded) Assert.True(FailureOf(plan).Contains(ReasonOf(deploy)), $"The reasons differ.\n{all}");
+        else Assert.True(HasStoppedANode(deploy) || (HasWaited(deploy) && plan.Output.Contains(Waits)), $"Only Deploy fails.\n{all}");
+    }
+
+    private static bool HasStoppedANode(RecordedRun deploy) => deploy.Writes.Any(write => write.StopsANode);
+
+    /// <summary>A roll halts by a patient rule only after it has waited for it.</summary>
+    private static bool HasWaited(RecordedRun deploy) =>
+        AllRules.InOrder.Any(rule => ReasonOf(deploy) == $"by {rule.Name}:" && rule.Patience(new Policy()) > TimeSpan.Zero);
+
+    private static string FailureOf(RecordedRun run) => Regex.Match(run.Output, @"(?ms)^\w+ failed: (.+)").Groups[1].Value;
+
+    private static string ReasonOf(RecordedRun deploy)
+    {
+        var rule = Regex.Match(deploy.Output, @"(?<=halted )by [\w-]+:");
+        var reason = rule.Success ? rule.Value : FailureOf(deploy).Split('\n')[0];
+        Assert.NotEmpty(reason);
+        return reason;
+    }
+}

@@ -1,0 +1,91 @@
+using Quorum.Infra;
+using Quorum.Pipeline;
+using Quorum.Stories.Histories;
+using Quorum.Testing.Machine;
+
+namespace Quorum.Stories.Deploy;
+
+/// <summary>A run asks AWS no question twice, and still never decides on an outdated answer.</summary>
+public sealed class SharedFactsTests : Story
+{
+    /// <summary>Half of the calls that 1.3.0 made.</summary>
+    private const int MostCalls = 105;
+
+    [Fact]
+    [FromNothing(slotsPerZone: 2)]
+    public async Task Commands_OnAnUnchangedCluster_RepeatNoQuestion()
+    {
+        await Lab.MustAsync("Deploy");
+        using var recording = new Recording(Lab, "unchanged");
+
+        var status = ToAws(await recording.RunAsync("Status"));
+        var plan = ToAws(await recording.RunAsync("Plan"));
+        var deploy = ToAws(await recording.RunAsync("Deploy"));
+        var dryRun = ToAws(await recording.RunAsync("Deploy --dry-run"));
+
+        Assert.All([status, plan, dryRun], calls => Assert.Equal("", Repeated(calls)));
+        Assert.InRange(deploy.Count, 1, MostCalls);
+    }
+
+    [Fact]
+    public async Task Guard_AfterAnotherRunHasDeployedJustBeforeTheLock_SeesThatDeployment()
+    {
+        var crew = new Crew(Lab);
+
+        var deploy = await DeployAsync(after: "account: [OK]", () => crew.Rewrite(text => text.Replace(QuorumRelease.Own, "99.0.0")));
+
+        Assert.Contains("PushToEcr failed: Nothing was changed, because Quorum 99.0.0 has deployed", deploy.Output);
+    }
+
+    [Fact]
+    public async Task Roll_AfterTheGuardsHaveReadTheInstances_ObservesThemAgain()
+    {
+        Lab.Conditions.Exchanges = [];
+
+        var deploy = await DeployAsync(after: "users: as they should be", Lab.Conditions.Exchanges.Clear);
+
+        Assert.True(deploy.Succeeded, deploy.Output);
+        Assert.Single(Lab.Conditions.Exchanges, call => call.Call.EndsWith(".DescribeContainerInstances", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Read_AfterAWriteOrAPause_GetsTheNewValue()
+    {
+        const string record = "/roll/test";
+        using StageContext own = new(Lab.Settings, Lab.Clock), other = new(Lab.Settings, Lab.Clock);
+        own.Facts.AreShared = true;
+        Assert.Null(await ReadAsync());
+
+        await own.Records.WriteAsync(record, "own", Lab.Cancellation);
+        Assert.Equal("own", await ReadAsync());
+
+        await other.Records.WriteAsync(record, "other", Lab.Cancellation);
+        Assert.Equal("own", await ReadAsync());
+
+        await own.Clock.Delay(TimeSpan.FromSeconds(1), Lab.Cancellation);
+        Assert.Equal("other", await ReadAsync());
+
+        Task<string?> ReadAsync() => own.Records.ReadAsync(record, Lab.Cancellation);
+    }
+
+    /// <summary>The calls that only the embedded AWS has are left out.</summary>
+    private static List<Exchanged> ToAws(RecordedRun run)
+    {
+        Assert.True(run.Succeeded, run.Output);
+        return [.. run.Calls.Where(call => call.Node is null && !call.Call.Contains("/_quorum/", StringComparison.Ordinal))];
+    }
+
+    private static string Repeated(List<Exchanged> calls)
+    {
+        Assert.NotEmpty(calls);
+        return string.Join('\n', calls.CountBy(call => $"{call.Call} {call.Question}").Where(same => same.Value > 1));
+    }
+
+    private Task<LabRun> DeployAsync(string after, Action meanwhile) => Lab.RunAsync(["Deploy"], new()
+    {
+        Printed = text =>
+        {
+            if (text.Contains(after, StringComparison.Ordinal)) meanwhile();
+        },
+    });
+}
