@@ -4,7 +4,7 @@ namespace Quorum.Foundation;
 internal record Problem(string What, Remedy Remedy)
 {
     /// <summary>The work continues, but somebody should read this.</summary>
-    public bool IsWarning { get; init; }
+    public virtual bool IsWarning { get; init; }
 
     /// <summary>The exception that this problem came from. Its type and its evidence may decide how the run ends.</summary>
     public StageException? Cause { get; private init; }

@@ -44,6 +44,8 @@ public sealed record StageOutcome(
     internal StageOutcome Warn(params IEnumerable<Problem> warnings) =>
         warnings.Aggregate(this, (outcome, warning) => outcome.With(Warning, warning.What).Advising(warning.Remedy));
 
+    internal StageOutcome Warn(IEnumerable<string> warnings) => Warn(warnings.Select(what => Problem.Warning(what)));
+
     internal StageOutcome Warn(string what, Remedy? remedy = null) => Warn(Problem.Warning(what, remedy));
 
     private static KeyValuePair<string, string>[] Pairs((string Name, string Value)[] facts) =>

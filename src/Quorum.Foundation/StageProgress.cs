@@ -21,3 +21,10 @@ public sealed class SynchronousProgress<T>(Action<T> report) : IProgress<T>
 {
     public void Report(T value) => report(value);
 }
+
+internal static class ProgressWarnings
+{
+    /// <summary>Shows a warning that cannot wait for the stage's outcome.</summary>
+    public static void Warn(this IProgress<StageProgress> progress, string what) =>
+        progress.Report(StageProgress.Notice(StageOutcome.Warning, what));
+}

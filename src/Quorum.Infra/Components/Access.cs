@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Pulumi;
 using Pulumi.Aws.Iam;
 using Quorum.Infra.Kibana;
@@ -10,6 +11,7 @@ namespace Quorum.Infra.Components;
 /// The IAM roles of the slots' instances, the ECS agent, Elasticsearch and the bastion. Each role may do only what
 /// its user needs.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Access : Part
 {
     public Access(

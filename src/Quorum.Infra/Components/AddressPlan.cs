@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Net;
 
 namespace Quorum.Infra.Components;
@@ -6,6 +7,7 @@ namespace Quorum.Infra.Components;
 /// Divides the VPC's address block. Each private subnet gets one of the first three quarters, and each public subnet
 /// gets a fourth of the last quarter. The two subnets of a fourth zone share what is left, so it can come before another has gone.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class AddressPlan(string vpcCidr)
 {
     internal const int Places = 4;

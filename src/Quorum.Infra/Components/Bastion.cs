@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text;
 using Pulumi;
 using Pulumi.Aws.AutoScaling;
@@ -12,6 +13,7 @@ namespace Quorum.Infra.Components;
 /// The host through which people and the pipeline's curl reach the cluster. It has no inbound rules and is reached by
 /// Session Manager. Its Auto Scaling group replaces it when it ends, in another zone if its own zone is lost.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Bastion : Part
 {
     internal const string TemplateName = "bastion-template";

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Pulumi;
 using Pulumi.Aws.LB;
 using Pulumi.Aws.LB.Inputs;
@@ -11,6 +12,7 @@ namespace Quorum.Infra.Components;
 /// Lets nodes and clients find the cluster. It holds the private DNS zone, the load balancer in front of port 9200,
 /// and the SSM parameters that list the masters.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Discovery : Part
 {
     /// <summary>The names of two parameters below the cluster's path.</summary>

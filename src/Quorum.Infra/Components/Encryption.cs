@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Pulumi;
 using Pulumi.Aws.Kms;
 using Quorum.Infra.Rights;
@@ -7,6 +8,7 @@ namespace Quorum.Infra.Components;
 /// <summary>
 /// The KMS key of volumes, snapshots, logs and secrets. It is managed by AWS, created by this stack, or given.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Encryption : Part
 {
     private const int DeletionWindowDays = 30;

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Pulumi;
 using Pulumi.Aws.Ec2;
 
@@ -6,6 +7,7 @@ namespace Quorum.Infra.Components;
 /// <summary>
 /// Adds interface endpoints to every private subnet, so that slots reach the services a roll needs without NAT.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Endpoints : Part
 {
     public static readonly IReadOnlyList<string> Services =

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Pulumi;
 using Pulumi.Aws.Iam;
 using Quorum.Infra.Kibana;
@@ -13,6 +14,7 @@ namespace Quorum.Infra.Components;
 /// repository, and the one with names only, which older repositories have. A separate condition checks the
 /// repository's id, so that whoever takes over an abandoned name does not get in.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class GitHubTrust : Part
 {
     private const string Issuer = "token.actions.githubusercontent.com";

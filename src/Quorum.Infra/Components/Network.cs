@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using Pulumi;
 using Pulumi.Aws.Ec2;
 
 namespace Quorum.Infra.Components;
 
 /// <summary>A VPC or a subnet, whether this stack creates it or the configuration names it.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Place(Output<string> Id);
 
 /// <summary>

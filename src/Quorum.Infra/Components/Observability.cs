@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Pulumi;
 using Pulumi.Aws.CloudWatch;
 using Quorum.Infra.Alarms;
@@ -11,6 +12,7 @@ namespace Quorum.Infra.Components;
 /// cannot know (<c>userdata/report.sh</c>), and the elected master's slot also reports for the cluster. Missing data
 /// counts as a breach by default, because a slot that is down reports nothing.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Observability : Part
 {
     /// <summary>Namespace of the metrics that the slots report themselves.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Pulumi;
 using Pulumi.Aws.Ec2;
 
@@ -6,6 +7,7 @@ namespace Quorum.Infra.Components;
 /// <summary>
 /// Lets the named accounts and roles in by PrivateLink, through an endpoint service in front of the load balancer.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Sharing : Part
 {
     public Sharing(InfraConfig config, Discovery discovery, Resource parent)

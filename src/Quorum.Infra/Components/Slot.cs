@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Pulumi;
 using Pulumi.Aws.AutoScaling;
 using Pulumi.Aws.AutoScaling.Inputs;
@@ -9,6 +10,7 @@ using Quorum.Infra.Config;
 namespace Quorum.Infra.Components;
 
 /// <summary>One slot: the data volume, and an Auto Scaling group of exactly one instance that attaches it.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Slot : Part
 {
     public Slot(InfraConfig config, SlotSpec spec, SlotContext context, Resource parent)
@@ -124,6 +126,7 @@ public sealed class Slot : Part
 
 /// <summary>The shared components that every slot needs.</summary>
 /// <param name="AmiOf">Returns the AMI id for an instance type's processor architecture.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SlotContext(
     Network Network,
     Firewall Firewall,

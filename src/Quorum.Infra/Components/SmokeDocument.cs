@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization;
@@ -10,6 +11,7 @@ namespace Quorum.Infra.Components;
 /// Manager validates the sender's values, and the script has them in single quotes. The script sends requests only to
 /// the cluster's nodes.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class SmokeDocument
 {
     /// <summary>The two smoke users take turns, so that one password is always valid during a rotation.</summary>

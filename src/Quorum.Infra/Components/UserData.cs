@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text;
 using System.Text.RegularExpressions;
 using Quorum.Infra.Config;
@@ -5,6 +6,7 @@ using Quorum.Infra.Config;
 namespace Quorum.Infra.Components;
 
 /// <summary>The start-up script of a slot's instance: <c>userdata/slot.sh</c> and <c>report.sh</c> with this slot's values.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class UserData
 {
     /// <summary>EC2 accepts this many bytes of user data, counted before Base64 encoding.</summary>

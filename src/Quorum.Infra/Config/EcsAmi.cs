@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text.RegularExpressions;
 
 namespace Quorum.Infra;
@@ -6,6 +7,7 @@ namespace Quorum.Infra;
 /// Finds the ECS-optimised Amazon Linux 2023 image. AWS publishes the recommended one as a public SSM parameter, for
 /// each region and processor architecture.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class EcsAmi
 {
     internal const string IdPattern = @"^ami-[0-9a-f]{8,17}\z";

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using Quorum.Infra.Config;
 using static Quorum.Infra.Config.InfraConfigValidator;
@@ -123,11 +124,13 @@ public sealed partial record InfraConfig
 
 /// <param name="Key">The configuration key without its namespace, e.g. <c>vpcCidr</c>.</param>
 /// <param name="Right">Says what would be right, with an example.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ConfigProblem(string Key, string Value, string Right)
 {
     public override string ToString() => $"quorum:{Key} = {(Value.Length == 0 ? "(empty)" : Value)}: {Right}";
 }
 
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class InfraConfigException(IReadOnlyList<ConfigProblem> problems)
     : Exception(string.Join(Environment.NewLine, problems.Select(problem => problem.ToString())))
 {

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using System.Reflection;
 using System.Runtime.CompilerServices;
@@ -10,6 +11,7 @@ namespace Quorum.Infra;
 /// Represents a property of <see cref="InfraConfig"/> as a key in camel case. It converts between the key's text and
 /// the property's value.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class InfraConfigKey(PropertyInfo property)
 {
     private readonly Type type = property.PropertyType;
@@ -66,6 +68,7 @@ public sealed class InfraConfigKey(PropertyInfo property)
     }
 }
 
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class InfraConfigKeys
 {
     public static readonly IReadOnlyList<InfraConfigKey> All =

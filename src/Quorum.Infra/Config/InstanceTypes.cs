@@ -1,9 +1,12 @@
+using System.ComponentModel;
+
 namespace Quorum.Infra;
 
 /// <summary>
 /// Holds what a plan must know about an instance type. The sizes are those that AWS publishes, so the memory includes
 /// the operating system's part.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record InstanceShape(int VirtualCpus, int MemoryMiB, bool Arm, bool Burstable)
 {
     /// <summary>Elasticsearch needs the other half for its buffers and the file cache.</summary>
@@ -14,6 +17,7 @@ public sealed record InstanceShape(int VirtualCpus, int MemoryMiB, bool Arm, boo
 /// Lists the supported instance types. All are on Nitro, because only there does the data volume have the device name
 /// that the slots' user data waits for.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class InstanceTypes
 {
     private static readonly string[] Usual =

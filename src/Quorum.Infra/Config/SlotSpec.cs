@@ -1,4 +1,5 @@
 using System.Collections.ObjectModel;
+using System.ComponentModel;
 using System.Text.RegularExpressions;
 using Quorum.Infra.Config;
 
@@ -10,6 +11,7 @@ namespace Quorum.Infra;
 /// for a dedicated master.
 /// </param>
 /// <param name="Roles">Elasticsearch node roles; empty means its default set.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SlotSpec(
     string Name,
     string Zone,

@@ -1,4 +1,5 @@
 using System.Collections;
+using System.ComponentModel;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization;
@@ -13,6 +14,7 @@ namespace Quorum.Infra;
 /// Runs the program in test mode and returns its resources as JSON. The same configuration gives the same bytes.
 /// References to other resources appear as their mock ids and ARNs, and a secret appears as <c>{"secret":true}</c>.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class GraphExport
 {
     private static readonly JsonSerializerOptions Format = new()

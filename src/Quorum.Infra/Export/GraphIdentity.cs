@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Security.Cryptography;
 using System.Text;
 using Pulumi;
@@ -8,6 +9,7 @@ namespace Quorum.Infra;
 /// Hashes what a graph is made from: the configuration, the stack's name, and the program with its packages. The same
 /// identity means the same graph, byte for byte, so a graph that was kept need not be exported again.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class GraphIdentity
 {
     /// <returns>A SHA-256 hash in hexadecimal.</returns>

@@ -114,7 +114,7 @@ internal sealed record RenewCertificatesCommand : Command
 
     private static StageOutcome WithNewCas(StageOutcome outcome, ProvisionedCluster cluster)
     {
-        outcome = outcome.With(StageOutcome.Warning, "restart the applications, so that they read ca-certificate again");
+        outcome = outcome.Warn("restart the applications, so that they read ca-certificate again");
         return cluster.Kibana is null ? outcome : outcome.Advising($"{Advice.Deploy} restarts Kibana with it");
     }
 

@@ -13,7 +13,7 @@ internal sealed record Renewed(IReadOnlyList<string> Done)
     {
         if (LacksCaKey)
             return outcome
-                .With(StageOutcome.Warning, "the certificates are due, but nothing can sign them: the CA's key is not in SSM")
+                .Warn("the certificates are due, but nothing can sign them: the CA's key is not in SSM")
                 .Advising($"{Advice.RotateSecrets} makes a new CA and new certificates");
 
         if (Done is []) return outcome;

@@ -1,5 +1,4 @@
 using Docker.DotNet;
-using Quorum.Declarations.Deploying;
 using Quorum.Deploy.Guards;
 using Quorum.Foundation;
 using Quorum.History;
@@ -82,7 +81,7 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
         if (next.Refusal is { } refusal) throw refusal;
 
         foreach (var change in next.Changes(SkipsTheStack)) run.Output.Say($"change: {change}");
-        return next.Warnings.Aggregate(outcome, (told, warning) => told.With(StageOutcome.Warning, warning));
+        return outcome.Warn(next.Warnings);
     }
 
     private async Task<StageOutcome> PreviewAsync(CommandRun run, PlannedImage planned)

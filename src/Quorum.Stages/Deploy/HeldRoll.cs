@@ -23,7 +23,7 @@ internal sealed class HeldRoll(CommandRun run, ProvisionedCluster cluster, Clust
         var whyNot = await cluster.WhyAwayAsync(run.Cancellation) ?? await TryLoginsAsync();
         if (whyNot is null) return;
 
-        run.Output.Say($"warning: any removed or new logins will be tried again after the roll. They cannot be applied now: {whyNot}");
+        run.Progress.Warn($"any removed or new logins will be tried again after the roll. They cannot be applied now: {whyNot}");
     }
 
     public async Task<T> WatchAsync<T>(Task<T> step)

@@ -106,7 +106,7 @@ internal sealed record ProvisionInfraCommand(string? Confirm = null) : Command
         var source = run.Settings.Infra.HttpsCertificate;
         var hasTls = await cluster.Secrets.Material.StateAsync(run.Cancellation) is not null;
         if (!hasTls && source.Length == 0) return outcome;
-        if (!hasTls) return outcome.With(StageOutcome.Warning, "httpsCertificate is ignored: the cluster has no TLS");
+        if (!hasTls) return outcome.Warn("httpsCertificate is ignored: the cluster has no TLS");
 
         var choice = new HttpsChoice(cluster.Secrets.Store, cluster.Secrets.Names, cluster.Infra, run.Context.Clock);
         var change = await choice.ApplyAsync(source, run.Settings.ClientsRestarted, run.Cancellation);
@@ -116,7 +116,7 @@ internal sealed record ProvisionInfraCommand(string? Confirm = null) : Command
         {
             HttpsChange.Switched => Changed(outcome, $"port 9200 gets the certificate {which}"),
             HttpsChange.WaitsForClients => outcome
-                .With(StageOutcome.Warning, waits)
+                .Warn(waits)
                 .Advising($"restart the applications, then {Advice.Deploy.With("--clients-restarted")}"),
             _ => outcome,
         };
@@ -127,7 +127,7 @@ internal sealed record ProvisionInfraCommand(string? Confirm = null) : Command
     {
         const string warning = "dead instances may still be registered with ECS";
         return AwsFailures.OrElse(
-            refused => outcome.With(StageOutcome.Warning, $"{warning}: {refused.Message}"), ForgetAsync);
+            refused => outcome.Warn($"{warning}: {refused.Message}"), ForgetAsync);
 
         async Task<StageOutcome> ForgetAsync()
         {

@@ -1,4 +1,3 @@
-using Quorum.Cluster;
 using Quorum.Deploy.Guards;
 using Quorum.Foundation;
 using Quorum.Images;
@@ -8,7 +7,6 @@ using Quorum.Pipeline;
 using Quorum.Registry;
 using Quorum.Running;
 using Quorum.Settings;
-using Quorum.Stack;
 using Quorum.Verification;
 
 namespace Quorum.Deploy;

@@ -1,12 +1,10 @@
 using Quorum.Certificates;
 using Quorum.Clients.Aws;
-using Quorum.Clients.Internet;
 using Quorum.Cluster;
 using Quorum.Cluster.Deployments;
 using Quorum.Cluster.Slots;
 using Quorum.Declarations.Deploying;
 using Quorum.Deploy.Guards;
-using Quorum.Deploy.Planning;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.History;

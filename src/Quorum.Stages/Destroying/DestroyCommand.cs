@@ -94,7 +94,7 @@ internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
 
         var summary = $"would delete {plan.Deleted.Count} resources of {run.Settings.ClusterName} and keep {plan.KeptNames.Count}";
         var outcome = StageOutcome.Planned(DestroyStage.Name, summary, ("kept", Words.List(plan.KeptNames)));
-        return unread is null ? outcome : outcome.With(StageOutcome.Warning, $"this goes by the settings, not by the stack: {unread}");
+        return unread is null ? outcome : outcome.Warn($"this goes by the settings, not by the stack: {unread}");
     }
 
     /// <summary>

@@ -58,7 +58,7 @@ internal sealed record DrillCommand(string? DrillKind, string? DrillSlot, bool W
             await exercise.EndAsync(run.Cancellation);
             return StageOutcome
                 .Changed(Name, $"ended the interrupted drill on {Words.List(slots)}; the cluster is green")
-                .With(StageOutcome.Warning, "that drill has proved nothing; the next run begins a new one");
+                .Warn("that drill has proved nothing; the next run begins a new one");
         }
 
         var result = await exercise.RunAsync(run.Cancellation);

@@ -5,8 +5,8 @@ using Quorum.Foundation;
 namespace Quorum.History;
 
 /// <summary>Why a checkout may lack something that was deployed, and how it gets that.</summary>
-/// <param name="Why">It completes "because".</param>
-internal sealed record Gap(string Why, Remedy Cure)
+/// <param name="What">It completes "because".</param>
+internal sealed record Gap(string What, Remedy Remedy) : Problem(What, Remedy)
 {
     /// <summary>
     /// The commits of the checkout since its history parted from what is deployed, with the last common one. Whatever one of them

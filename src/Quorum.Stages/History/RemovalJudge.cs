@@ -57,8 +57,8 @@ internal sealed class RemovalJudge(QuorumSettings settings, string? confirm, Adv
         new(Message("cluster/ was not applied", gap, lines), RemedyOf(gap, consenting));
 
     private static string Message(string what, Gap gap, List<string> lines) =>
-        $"{what}, because {gap.Why}. From here, a deployment would:{string.Concat(lines.Select(line => $"\n  {line}"))}";
+        $"{what}, because {gap.What}. From here, a deployment would:{string.Concat(lines.Select(line => $"\n  {line}"))}";
 
     private static Remedy RemedyOf(Gap gap, Remedy consenting) =>
-        gap.Cure.Then(consenting).Then($"to only start stopped slots: {Advice.StartSlots}");
+        gap.Remedy.Then(consenting).Then($"to only start stopped slots: {Advice.StartSlots}");
 }

@@ -130,7 +130,7 @@ internal sealed class CommandRunner : IAsyncDisposable
         {
             var outcome = DryRun ? await PreviewAsync(command, run) : await CarryOutAsync(command, run, interrupt);
             var unused = command.Name == _plan.LastOrDefault(each => each.TakesAllow)?.Name ? run.Settings.Consent.Unused : [];
-            return unused.Aggregate(outcome, (told, warning) => told.With(StageOutcome.Warning, warning));
+            return outcome.Warn(unused);
         }
         catch (Exception failure)
         {

@@ -49,9 +49,9 @@ internal sealed class WorkKeeper(IReadOnlyList<Command> plan)
         Leave();
 
         foreach (var dropped in work.Met(Meeting.Drops))
-            outcome = outcome.With(StageOutcome.Warning, $"dropped the unfinished {dropped}");
+            outcome = outcome.Warn($"dropped the unfinished {dropped}");
         foreach (var left in work.Met(Meeting.Leaves))
-            outcome = outcome.With(StageOutcome.Warning, $"{left} is still not finished: {left.Finish}");
+            outcome = outcome.Warn($"{left} is still not finished: {left.Finish}");
         return outcome;
     }
 
@@ -88,7 +88,7 @@ internal sealed class WorkKeeper(IReadOnlyList<Command> plan)
             var meeting = await command.MeetAsync(run, earlier);
             if (meeting == Meeting.Waits) throw earlier.MustWait();
             if (meeting == Meeting.Drops)
-                outcome = outcome.With(StageOutcome.Warning, $"would drop the unfinished {earlier}, {earlier.Origin}");
+                outcome = outcome.Warn($"would drop the unfinished {earlier}, {earlier.Origin}");
         }
 
         return outcome;

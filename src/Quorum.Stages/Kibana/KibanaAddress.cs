@@ -77,7 +77,7 @@ internal sealed class KibanaAddress(AwsClients aws, InfraOutputs infra, KibanaSe
 
     public async Task<StageOutcome> TellAsync(StageOutcome outcome, QuorumSettings settings, CancellationToken cancellation)
     {
-        if (Warning(settings) is { } warning) outcome = outcome.With([new(StageOutcome.Warning, warning)]);
+        if (Warning(settings) is { } warning) outcome = outcome.Warn(warning);
         if (Place.TargetGroups is not [var group, ..]) return outcome;
 
         var address = Place.Url ?? $"the load balancer of the target group {TargetGroupReader.NameOf(group)}";

@@ -125,7 +125,7 @@ internal sealed record LocalUpCommand : Command
     private static StageOutcome WithEngine(
         StageOutcome outcome, PreparedEngine engine, LocalCloudHealth health, bool isDryRun)
     {
-        foreach (var warning in engine.Warnings) outcome = outcome.With(StageOutcome.Warning, warning);
+        outcome = outcome.Warn(engine.Warnings);
         if (health.Runtime == "simulated") outcome = outcome with { Next = engine.WaysToRealNodes };
         if (engine.Pulls.Count == 0) return outcome;
 

@@ -99,7 +99,7 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
     /// <summary>Returns the outcome with the changes and the warnings of this object added.</summary>
     public StageOutcome AddTo(StageOutcome outcome)
     {
-        outcome = outcome.With([.. Warnings.Select(warning => KeyValuePair.Create(StageOutcome.Warning, warning))]);
+        outcome = outcome.Warn(Warnings);
         if (_changes.Count == 0) return outcome;
 
         return outcome.With("API keys", string.Join("; ", _changes)) with { Result = StageResult.Changed };

@@ -190,7 +190,7 @@ internal abstract record LoginCommand : Command
         if (changesLife)
         {
             var rotate = Request.AdviceTo(LoginAction.Rotate);
-            outcome = outcome.With(StageOutcome.Warning, $"only its next API key gets the new life: {rotate}");
+            outcome = outcome.Warn($"only its next API key gets the new life: {rotate}");
         }
 
         return account.Rights is { } kind ? outcome.With("Rights", ApplicationRole.Word(kind)) : outcome;
@@ -270,8 +270,7 @@ internal abstract record LoginCommand : Command
 
         outcome = outcome.With([.. handout.Facts.Select(fact => KeyValuePair.Create(fact.Name, fact.Value))]);
         if (endpoint is not null || run.Settings.Cloud == CloudKind.Local) return outcome;
-        return outcome.With(
-            StageOutcome.Warning,
+        return outcome.Warn(
             "this is one node's address, and the security group does not open it: "
                 + "set loadBalancer=true in InfraOptions");
     }

@@ -76,6 +76,6 @@ internal sealed class GivingUp(CommandRun run, ElasticsearchClient client, MoveR
         foreach (var closed in copies.Where(copy => copy.IsClosed)) await client.OpenIndexAsync(closed.Name, run.Cancellation);
         await client.ChangeSettingsOfAsync(move.Indices, MoveMark.Release, run.Cancellation);
         return StageOutcome.Changed(Name, $"gave the move up; ready for writes: {move}")
-            .With(StageOutcome.Warning, "later writes of the old cluster, its aliases and its lifecycle policies have not come");
+            .Warn("later writes of the old cluster, its aliases and its lifecycle policies have not come");
     }
 }

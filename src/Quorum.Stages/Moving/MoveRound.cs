@@ -42,7 +42,7 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
         {
             await Moved.ReleaseAsync();
             var released = await ForApplicationsAsync("the interrupted last round was proved, and its indices take writes now");
-            return released.With(StageOutcome.Warning, "nothing that the old cluster took since that round has come");
+            return released.Warn("nothing that the old cluster took since that round has come");
         }
 
         await Moved.SettleAsync();

@@ -106,7 +106,7 @@ internal sealed record RestoreDataCommand(
         }
         catch (StageException behind)
         {
-            return outcome.With(StageOutcome.Warning, behind.Message).Advising(behind.Remedy);
+            return outcome.Warn(behind.Message, behind.Remedy);
         }
 
         return await declarations.ApplyAsync(cluster, outcome, run.Progress, run.Cancellation);

@@ -61,7 +61,7 @@ internal sealed record RestoreDrillCommand(string? DrillIndex) : Command
         foreach (var busy in results.Where(result => !result.IsCompared))
         {
             var other = Advice.To("RestoreDrill").With("--drill-index", "NAME");
-            outcome = outcome.With(StageOutcome.Warning, $"{busy.Index} could not be compared; name an index at rest: {other}");
+            outcome = outcome.Warn($"{busy.Index} could not be compared; name an index at rest: {other}");
         }
 
         var changed = results.Find(result => result.DiffersFrom is not null);

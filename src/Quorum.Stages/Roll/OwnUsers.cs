@@ -3,7 +3,6 @@ using Quorum.Foundation;
 using Quorum.Logins;
 using Quorum.Pipeline;
 using Quorum.Running;
-using Quorum.Status;
 
 namespace Quorum.Roll;
 

@@ -122,6 +122,6 @@ internal sealed record RefreshInstancesCommand(string? SlotToRefresh = null) : C
     {
         public StageOutcome Warn(StageOutcome outcome) => WhyEventsAreUnread is null
             ? outcome
-            : outcome.With(StageOutcome.Warning, $"EC2's scheduled events could not be checked: {WhyEventsAreUnread}");
+            : outcome.Warn($"EC2's scheduled events could not be checked: {WhyEventsAreUnread}");
     }
 }

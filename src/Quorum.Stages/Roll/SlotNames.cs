@@ -38,7 +38,7 @@ internal sealed class SlotNames(StageContext context, IProgress<StageProgress> p
         if (written.Count == 0) return null;
 
         var warning = $"the private hosted zone lacked the names of {Words.List(written)}, so they were written from EC2's addresses";
-        progress.Report(StageProgress.Notice("warning", warning));
+        progress.Warn(warning);
         return warning;
     }
 

@@ -38,7 +38,7 @@ internal sealed class StackUpdate(StageContext context, IProgress<StageProgress>
 
             var outcome = held.Warn(result.Outcome);
             if (await new SlotNames(context, progress, cancellation).WriteMissingAsync() is { } warning)
-                outcome = outcome.With(StageOutcome.Warning, warning) with { Result = StageResult.Changed };
+                outcome = outcome.Warn(warning) with { Result = StageResult.Changed };
             return result with { Outcome = outcome };
         }
         finally

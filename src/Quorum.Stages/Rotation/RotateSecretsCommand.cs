@@ -59,7 +59,7 @@ internal sealed record RotateSecretsCommand : Command
 
         var outcome = until is null ? WaitsForClients(rotated, cluster) : Finished(rotated, until.Value);
         if (kibana is not null) outcome = outcome.With("Kibana", "a new service token; its encryption keys stay");
-        if (hasPasswords) outcome = outcome.With(StageOutcome.Warning, EarlierPasswords);
+        if (hasPasswords) outcome = outcome.Warn(EarlierPasswords);
         if (until is not null) outcome = WithOtherClients(outcome, run);
 
         run.Results.Keep(lastRoll);
@@ -119,7 +119,7 @@ internal sealed record RotateSecretsCommand : Command
         await RetireAsync(run, cluster, users);
         return WithOtherClients(StageOutcome
             .Changed(Name, "finished the interrupted rotation: it had made all secrets, and the former users are gone")
-            .With(StageOutcome.Warning, "this run made no new secret; if one has leaked since, run it once more"), run);
+            .Warn("this run made no new secret; if one has leaked since, run it once more"), run);
     }
 
     /// <summary>A rotation waits only for applications whose logins are in SSM. It cannot know of a key that was made in Kibana.</summary>
@@ -169,8 +169,8 @@ internal sealed record RotateSecretsCommand : Command
 
     private StageOutcome WaitsForClients(string rotated, ProvisionedCluster cluster) => StageOutcome
         .Changed(Name, $"new passwords of {rotated}; the new CA is published", ("Passwords", rotated))
-        .With(StageOutcome.Warning, "the certificates are not renewed yet: running applications know only the old CA")
-        .With(StageOutcome.Warning, $"an application must load every certificate in {cluster.Secrets.Names.TrustedCas}, not only the first")
-        .With(StageOutcome.Warning, $"a pinned fingerprint will stop working; for each of Elastic's clients, see {Advice.Docs("clients")}")
+        .Warn("the certificates are not renewed yet: running applications know only the old CA")
+        .Warn($"an application must load every certificate in {cluster.Secrets.Names.TrustedCas}, not only the first")
+        .Warn($"a pinned fingerprint will stop working; for each of Elastic's clients, see {Advice.Docs("clients")}")
         .Advising($"restart the applications, then {Advice.RotateSecrets.With("--clients-restarted")}");
 }

@@ -78,7 +78,7 @@ internal sealed partial record KeystoreCommand(
         if (twin is null || lacksTwin == KeystoreRemove) return outcome.Advising(Advice.Deploy);
 
         var next = KeystoreRemove ? "remove" : "store";
-        return outcome.With(StageOutcome.Warning, $"a node does not start with half a pair: {next} {Path.GetFileName(twin)} too");
+        return outcome.Warn($"a node does not start with half a pair: {next} {Path.GetFileName(twin)} too");
 
         async Task<string> RemoveAsync() => await new KeystoreCleanup(cluster).RemoveAsync(parameter, run.Cancellation)
             ? $"removed {Entry}"

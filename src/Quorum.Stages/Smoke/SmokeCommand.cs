@@ -93,7 +93,7 @@ internal record SmokeCommand(string Root, string? Since, bool WriteProbe) : Comm
         run.Results.Keep(await endings);
         var outcome = await JudgeAsync(run, cluster, result, earlier);
         string[] warnings = [.. doubts, .. alarms.Select(alarm => $"alarm: {alarm}")];
-        foreach (var warning in warnings) outcome = outcome.With(StageOutcome.Warning, warning);
+        outcome = outcome.Warn(warnings);
         outcome = outcome.With([.. (await endings).Facts]);
         if (alarms.Count > 0)
             outcome = outcome with { Summary = $"{outcome.Summary}; see the alarms: {Advice.Status}" };
@@ -115,7 +115,7 @@ internal record SmokeCommand(string Root, string? Since, bool WriteProbe) : Comm
         {
             var outcome = result.Outcome(earlier);
             var unfinished = new ShapeChange(run.Context, cluster).Unfinished([]);
-            return unfinished is null ? outcome : outcome.With(StageOutcome.Warning, $"being reshaped: {unfinished}");
+            return unfinished is null ? outcome : outcome.Warn($"being reshaped: {unfinished}");
         }
         catch (StageException failed)
         {

@@ -30,14 +30,14 @@ internal sealed class CutSnapshot(ClusterSnapshots snapshots)
             if (cut is null) return rolled;
 
             var whole = await snapshots.TakeOrAdoptAsync(Reason, progress, cancellation);
-            return rolled.With(StageOutcome.Warning, $"snapshot {cut} lacks shards, so the whole snapshot {whole.Snapshot} was taken");
+            return rolled.Warn($"snapshot {cut} lacks shards, so the whole snapshot {whole.Snapshot} was taken");
         }
         catch (Exception failure) when (failure is StageException or ElasticsearchException)
         {
             // A repository that is missing or cannot be read is the smoke test's business.
             return cut is null
                 ? rolled
-                : rolled.With(StageOutcome.Warning, $"snapshot {cut} lacks shards. {failure.Message} Take one: {Advice.Snapshot}");
+                : rolled.Warn($"snapshot {cut} lacks shards. {failure.Message} Take one: {Advice.Snapshot}");
         }
     }
 }

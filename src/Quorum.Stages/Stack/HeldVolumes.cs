@@ -43,7 +43,7 @@ internal sealed partial class HeldVolumes(StageContext context)
 
         var volumes = Words.List(_reasons.Keys.Select(DriftGuard.VolumeOf));
         var warning = $"EBS refuses to change {volumes} now ({Words.List(_reasons.Values.Distinct())}). All else was applied";
-        return outcome.With(StageOutcome.Warning, warning)
+        return outcome.Warn(warning)
             .Advising($"EBS takes four changes of a volume in 24 hours, one at a time; later, {Advice.ProvisionInfra} tries again");
     }
 

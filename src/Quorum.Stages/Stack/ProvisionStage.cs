@@ -64,7 +64,7 @@ public sealed class ProvisionStage(
         var local = await LocalReportAsync(settings, cancellation);
         var outcome = StackWords.Of(plan, outputs, settings.Profile, local, stack.Log.Adopted);
         string[] warnings = [.. plan.Warnings, .. await ForeignRulesAsync(stack, cancellation)];
-        foreach (var warning in warnings) outcome = outcome.With(StageOutcome.Warning, warning);
+        outcome = outcome.Warn(warnings);
         return new(outcome, local?.Locate(outputs) ?? outputs, plan.Changes);
     }
 
@@ -250,7 +250,7 @@ public sealed class ProvisionStage(
         var madeAgain = plan.Creates.Select(create => stack.Log.Gone.GetValueOrDefault(create.Urn)).OfType<GraphResource>();
         var losses = await LostData.DescribeAsync([.. madeAgain], IsWholeWithout, cancellation);
         if (await WasTakenBackAsync(stack, cancellation)) losses.Add(stack.Log.BlameAnOlderRelease(plan));
-        foreach (var loss in losses) stack.Log.Tell("warning", loss);
+        foreach (var loss in losses) stack.Log.Warn(loss);
 
         if (check is not null) await check(plan.Steps, cancellation);
         UpdateGuards.Require(plan, stack.State.Graph, settings);

@@ -20,6 +20,8 @@ internal sealed class StackLog(IProgress<StageProgress> progress)
 
     public void Tell(string name, string state, string? detail = null) => progress.Report(StageProgress.Notice(name, state, detail));
 
+    public void Warn(string what) => progress.Warn(what);
+
     public void TellAdopted(GraphResource resource)
     {
         Adopted.Add(resource.Urn);

@@ -2,7 +2,6 @@ using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Settings;
-using Quorum.Stack.Finding;
 
 namespace Quorum.Verification;
 

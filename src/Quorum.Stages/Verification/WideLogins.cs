@@ -22,10 +22,10 @@ internal static class WideLogins
         catch (ElasticsearchException unread)
         {
             var warning = $"the rights of the applications were not checked: {unread.Message}";
-            return outcome.With(StageOutcome.Warning, warning);
+            return outcome.Warn(warning);
         }
 
-        foreach (var account in wide) outcome = outcome.With(StageOutcome.Warning, WhatItMay(account.Name));
+        foreach (var account in wide) outcome = outcome.Warn(WhatItMay(account.Name));
         return outcome.Advising(Remedy.Join(wide.Select(WayToNarrow)));
     }
 

@@ -262,6 +262,7 @@ public sealed class FitTests : IDisposable
 
         var settings = _team.Settings;
         return Verdict(() =>
-            new DeclarationsPlanner(settings, ClusterDeclarations.Read(settings)).WarningsWithoutCluster(isNew: true));
+            new DeclarationsPlanner(settings, ClusterDeclarations.Read(settings)).WarningsWithoutCluster(isNew: true)
+                .Select(warning => $"warning: {warning}"));
     }
 }

@@ -37,6 +37,17 @@ public sealed class CompatibilityTests : Story
     }
 
     [Fact]
+    public void Completion_InATeamsInfrastructure_OffersOnlyWhatATeamNeeds()
+    {
+        var offered = typeof(Infra.InfraProgram).Assembly.ExportedTypes
+            .Where(type => !type.IsNested && type.GetCustomAttribute<EditorBrowsableAttribute>() is null);
+
+        Assert.Equal(
+            "Cluster Firewall IOwnResources InfraConfig InfraProgram Network Part Policy Statement",
+            string.Join(' ', offered.Select(type => type.Name).Order(StringComparer.Ordinal)));
+    }
+
+    [Fact]
     [Trait(Tier.Name, Tier.Ci)]
     public void ReleasedClasses_AreUsedByTheseTestsAlone()
     {

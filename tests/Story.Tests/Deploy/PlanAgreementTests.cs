@@ -92,16 +92,18 @@ public sealed class PlanAgreementTests
         Assert.True(plan.Succeeded == dryRun.Succeeded, $"The plan and the dry run disagree.\n{all}");
         if (deploy.Succeeded) Assert.True(plan.Succeeded, $"The plan fails, but Deploy succeeds.\n{all}");
         else if (!plan.Succeeded) Assert.True(FailureOf(plan).Contains(ReasonOf(deploy)), $"The reasons differ.\n{all}");
-        else Assert.True(HasStoppedANode(deploy) || (HasWaited(deploy) && plan.Output.Contains(Waits)), $"Only Deploy fails.\n{all}");
+        else Assert.True(HasStoppedANode(deploy) || (HasWaited(lab, deploy) && plan.Output.Contains(Waits)), $"Only Deploy fails.\n{all}");
     }
 
     private static bool HasStoppedANode(RecordedRun deploy) => deploy.Writes.Any(write => write.StopsANode);
 
-    /// <summary>A roll halts by a patient rule only after it has waited for it.</summary>
-    private static bool HasWaited(RecordedRun deploy) =>
-        AllRules.InOrder.Any(rule => ReasonOf(deploy) == $"by {rule.Name}:" && rule.Patience(new Policy()) > TimeSpan.Zero);
+    /// <summary>A roll halts by a patient rule only after it has waited for it. While copies move, it outlasts the lab.</summary>
+    private static bool HasWaited(Lab lab, RecordedRun deploy) =>
+        lab.Cancellation.IsCancellationRequested
+        || AllRules.InOrder.Any(rule => ReasonOf(deploy) == $"by {rule.Name}:" && rule.Patience(new Policy()) > TimeSpan.Zero);
 
-    private static string FailureOf(RecordedRun run) => Regex.Match(run.Output, @"(?ms)^\w+ failed: (.+)").Groups[1].Value;
+    private static string FailureOf(RecordedRun run) =>
+        Regex.Match(run.Output, @"(?ms)^\w+ (?:failed|stopped before it changed the cluster): (.+)").Groups[1].Value;
 
     private static string ReasonOf(RecordedRun deploy)
     {

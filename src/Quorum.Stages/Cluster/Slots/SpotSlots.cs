@@ -46,10 +46,10 @@ internal sealed class SpotSlots(AwsClients aws, Goal present)
 
     /// <summary>Adds a warning and the next step if a slot is on Spot, or a warning that this could not be checked.</summary>
     public Task<StageOutcome> WarnAsync(StageOutcome outcome, CancellationToken cancellation) => AwsFailures.OrElse(
-        failure => outcome.With(StageOutcome.Warning, $"the slots were not checked for Spot instances: {failure.Message}"), async () =>
+        failure => outcome.Warn($"the slots were not checked for Spot instances: {failure.Message}"), async () =>
     {
         var slots = await FindAsync(cancellation);
-        return slots is [] ? outcome : outcome.With(StageOutcome.Warning, Warning(slots.Select(slot => slot.Name))).Advising(NextStep);
+        return slots is [] ? outcome : outcome.Warn(Warning(slots.Select(slot => slot.Name)), NextStep);
     });
 
     /// <summary>Returns a port that switches a group to On-Demand before it terminates the group's instance.</summary>

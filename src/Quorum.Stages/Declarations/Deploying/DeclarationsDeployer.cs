@@ -173,7 +173,7 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
         catch (ElasticsearchException away) when (away.IsTemporary && !usesKeys)
         {
             // The superuser cannot log in while the bastion is down. A team with no key from Quorum can still deploy.
-            return outcome.With(StageOutcome.Warning, $"the API keys were not looked at: {away.Message}");
+            return outcome.Warn($"the API keys were not looked at: {away.Message}");
         }
 
         return keys.AddTo(outcome);
@@ -210,7 +210,7 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
         if (set.ByHand.Count > 0) outcome = outcome.With("Made by hand, left alone", string.Join(", ", set.ByHand));
 
         var notDone = set.Changes.Except(done).Select(change => $"{change}");
-        foreach (var warning in notDone.Concat(warnings)) outcome = outcome.With(StageOutcome.Warning, warning);
+        outcome = outcome.Warn(notDone.Concat(warnings));
 
         outcome = outcome.Advising(DeclaredUsers.HowToDelete(set));
         if (done.Count == 0) return outcome;

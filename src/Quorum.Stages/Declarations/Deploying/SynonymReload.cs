@@ -41,8 +41,7 @@ internal sealed class SynonymReload(ProvisionedCluster cluster)
     private static bool UsesSynonyms(IndexSettings index) =>
         !index.IsClosed && index.All.Any(setting => Definition.UsedBySetting(setting.Key, setting.Value)?.Kind == Kind.Synonyms);
 
-    private static StageOutcome Unsure(StageOutcome outcome, List<string> indices) => outcome.With(
-        StageOutcome.Warning,
+    private static StageOutcome Unsure(StageOutcome outcome, List<string> indices) => outcome.Warn(
         $"{RestoreSelection.Listed(indices)} may search without synonyms; once the cluster is green, see {Advice.Docs("synonyms")}");
 
     /// <summary>Nodes that have just started refuse logins until they have the security index.</summary>

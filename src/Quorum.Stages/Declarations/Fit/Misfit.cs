@@ -5,7 +5,9 @@ namespace Quorum.Declarations.Fit;
 /// <summary>Something that Elasticsearch accepts, but that does harm on this cluster.</summary>
 /// <param name="In">The definition to change.</param>
 /// <param name="IsRefused">False for a warning.</param>
-internal sealed record Misfit(Definition In, string What, Remedy Remedy, bool IsRefused = false)
+internal sealed record Misfit(Definition In, string What, Remedy Remedy, bool IsRefused = false) : Problem(What, Remedy)
 {
+    public override bool IsWarning => !IsRefused;
+
     public override string ToString() => $"{In.Place}: {What} → {Remedy}".ReplaceLineEndings(" ");
 }

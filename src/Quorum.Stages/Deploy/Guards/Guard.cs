@@ -1,5 +1,4 @@
 using Quorum.Foundation;
-using Quorum.Input.Settings;
 using Quorum.Rollout;
 
 namespace Quorum.Deploy.Guards;

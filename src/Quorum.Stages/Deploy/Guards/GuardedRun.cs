@@ -80,7 +80,7 @@ internal sealed record GuardedRun(
     }
 
     public StageOutcome AddTo(StageOutcome outcome) =>
-        outcome.With([.. Notes]).Warn([.. Warnings, .. NotChecked.Select(guards => Problem.Warning($"not checked: {guards}"))]);
+        outcome.With([.. Notes]).Warn(Warnings).Warn(NotChecked.Select(guards => $"not checked: {guards}"));
 
     /// <summary>A preview changes nothing, so its guards and its text share each of these for the whole run.</summary>
     private T Once<T>(Func<T> make) where T : class

@@ -2,7 +2,6 @@ using Quorum.Cluster.Deployments;
 using Quorum.Cluster.Records;
 using Quorum.Foundation;
 using Quorum.History;
-using Quorum.Images;
 using Quorum.Running.Unfinished;
 
 namespace Quorum.Deploy.Guards;
@@ -27,13 +26,20 @@ internal static class HistoryGuards
     public static async Task RequireReleaseAsync(GuardedRun run) =>
         (await run.Context.LookAtDeployedAsync(run.Cancellation)).RequireNoNewerRelease(run.Settings);
 
-    public static async Task<OtherWork?> ReadOtherWorkAsync(GuardedRun run) => new(
-        await new OtherRun(run.Context).HolderAsync(run.Cancellation), await run.Context.UnderWay.ReadAsync(run.Cancellation) ?? []);
+    /// <summary>In a dry run, the runner meets the unfinished work with each stage.</summary>
+    public static async Task<OtherWork?> ReadOtherWorkAsync(GuardedRun run)
+    {
+        var unfinished = run.Stage is null ? await run.Context.UnderWay.ReadAsync(run.Cancellation) : null;
+        return new(await new OtherRun(run.Context).HolderAsync(run.Cancellation), unfinished ?? []);
+    }
 
     /// <summary>A run that is at work will probably have ended when the deployment begins.</summary>
     public static Problem? Judge(OtherWork work) => work.Holder is not null
         ? Problem.Warning($"{work.Holder} holds the cluster's lock, so a deployment must wait, and may then find the cluster changed")
-        : Problem.Of(work.Unfinished.FirstOrDefault(earlier => AllWorks.Meet(Advice.Deploy, earlier) == Meeting.Waits)?.MustWait());
+        : Problem.Of(work.Unfinished.FirstOrDefault(BlocksAStage)?.MustWait());
+
+    private static bool BlocksAStage(WorkRecord earlier) =>
+        new[] { Advice.ProvisionInfra, Advice.RollService }.Any(stage => AllWorks.Meet(stage, earlier) == Meeting.Waits);
 
     internal sealed record Foreign(RemovalJudge Judge, List<ForeignChanges> Changes);
 

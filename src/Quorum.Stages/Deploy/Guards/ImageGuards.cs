@@ -1,5 +1,4 @@
 using Amazon.Runtime;
-using Quorum.Clients.Pricing;
 using Quorum.Foundation;
 using Quorum.Images;
 using Quorum.Registry;

@@ -1,6 +1,5 @@
 using Quorum.Clients.Aws;
 using Quorum.Clients.Internet;
-using Quorum.Cluster;
 using Quorum.Cluster.Records;
 using Quorum.Deploy.Planning;
 using Quorum.Foundation;

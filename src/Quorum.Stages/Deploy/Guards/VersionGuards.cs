@@ -1,4 +1,3 @@
-using Quorum.Cluster;
 using Quorum.Foundation;
 using Quorum.Verification;
 

@@ -1,5 +1,4 @@
 using Quorum.Cluster;
-using Quorum.Cluster.Deployments;
 using Quorum.Deploy.Guards;
 using Quorum.Foundation;
 using Quorum.History;
@@ -10,7 +9,6 @@ using Quorum.Pipeline;
 using Quorum.Provisioning;
 using Quorum.Provisioning.Plan;
 using Quorum.Roll;
-using Quorum.Secrets;
 using Quorum.Settings;
 using Quorum.Stack.Engines;
 using Quorum.Stack.Graph;

@@ -1,8 +1,5 @@
-using System.Text.Json;
-using Quorum.Clients.Aws;
 using Quorum.Clients.Git;
 using Quorum.Cluster.Deployments;
-using Quorum.Cluster.Slots;
 using Quorum.Deploy.Guards;
 using Quorum.Foundation;
 using Quorum.History;
@@ -11,14 +8,9 @@ using Quorum.Infra.Config;
 using Quorum.Pipeline;
 using Quorum.Provisioning;
 using Quorum.Provisioning.Plan;
-using Quorum.Rollout;
-using Quorum.Rollout.Reshaping;
 using Quorum.Settings;
-using Quorum.Stack;
 using Quorum.Stack.Balancer;
 using Quorum.Stack.Engines;
-using Quorum.Stack.Graph;
-using Quorum.Status;
 
 namespace Quorum.Deploy.Planning;
 
@@ -58,9 +50,9 @@ internal sealed class PlanComparison(QuorumSettings settings, PlannedCheckout ch
             Others = [.. PlanEffect.If(_earlier.Release != QuorumRelease.Own, $"apply what is new in Quorum {QuorumRelease.Own}")],
             Problems = AllGuards.Problems(new(settings, before, kept, stack, final) { MissingPin = checkout.Image.MissingPin }),
             Basis = Basis(),
-            Differences = earlier.Manifest is null
+            Differences = _earlier.Manifest is null
                 ? []
-                : StageException.Few([.. Manifest.FromStored(earlier.Manifest).Describe(Manifest.FromStored(kept.Manifest!))]),
+                : StageException.Few([.. Manifest.FromStored(_earlier.Manifest).Describe(Manifest.FromStored(kept.Manifest!))]),
         };
     }
 

@@ -9,7 +9,6 @@ using Quorum.Infra;
 using Quorum.Pipeline;
 using Quorum.Provisioning;
 using Quorum.Provisioning.Plan;
-using Quorum.Secrets;
 using Quorum.Settings;
 
 namespace Quorum.Deploy.Planning;

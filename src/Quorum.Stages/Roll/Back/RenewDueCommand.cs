@@ -35,7 +35,7 @@ internal sealed record RenewDueCommand : Command
         if (https != HttpsChange.WaitsForClients) return outcome;
 
         return outcome
-            .With(StageOutcome.Warning, "port 9200 keeps its certificate: running applications may not know the next one's CA")
+            .Warn("port 9200 keeps its certificate: running applications may not know the next one's CA")
             .Advising($"restart the applications, then {Advice.To(Name).With("--clients-restarted")}");
     }
 

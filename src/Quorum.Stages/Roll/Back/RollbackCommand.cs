@@ -74,5 +74,5 @@ internal sealed record RollbackCommand(bool EcsAlone) : Command
     }
 
     private static StageOutcome WithSecrets(StageOutcome outcome, TakingBack back) =>
-        back.Warnings.Aggregate(outcome, (told, warning) => told.With(StageOutcome.Warning, warning)).Advising(back.CopyingBack);
+        outcome.Warn(back.Warnings).Advising(back.CopyingBack);
 }

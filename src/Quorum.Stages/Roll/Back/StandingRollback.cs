@@ -41,7 +41,7 @@ internal sealed class StandingRollback(NextDeployment next, ProvisionedCluster c
         if (Refusal(LeavingSlots.AreIn(cluster.Infra) || services.Any(slot => !slot.Exists)) is { } refusal) throw refusal;
 
         var (outcome, rolled) = await (IsUnfinished ? FinishAsync(run, stage) : _running.RollAsync(run, stage));
-        return new(outcome.With(StageOutcome.Warning, WarningOf(Deployed with { IsRollingBack = false })), rolled);
+        return new(outcome.Warn(WarningOf(Deployed with { IsRollingBack = false })), rolled);
     }
 
     private string WarningOf(Deployed deployed) => next.Rollback?.Returning is [_, ..] rejected

@@ -1,7 +1,6 @@
 using System.Text.Json.Serialization;
 using Quorum.Clients.Git;
 using Quorum.Foundation;
-using Quorum.Infra.Export;
 
 namespace Quorum.Running.Unfinished;
 

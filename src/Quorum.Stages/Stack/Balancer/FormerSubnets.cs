@@ -87,7 +87,7 @@ internal sealed class FormerSubnets(ClusterStack stack, QuorumSettings settings,
             + $"Each deployment tries again; see {Advice.Docs("zone-lost")}";
 
         // The update after a drain has no outcome of its own to show this.
-        stack.Log.Tell("warning", warning);
+        stack.Log.Warn(warning);
         return warning;
     }
 
