@@ -1,13 +1,14 @@
 namespace Quorum.Foundation;
 
 /// <summary>Something that is wrong, and what to do about it. It is a refusal unless it is marked as a warning.</summary>
+/// <remarks>Its public properties are fields of <c>Status --json</c>.</remarks>
 internal record Problem(string What, Remedy Remedy)
 {
     /// <summary>The work continues, but somebody should read this.</summary>
-    public virtual bool IsWarning { get; init; }
+    internal virtual bool IsWarning { get; init; }
 
     /// <summary>The exception that this problem came from. Its type and its evidence may decide how the run ends.</summary>
-    public StageException? Cause { get; private init; }
+    internal StageException? Cause { get; private init; }
 
     public static Problem Warning(string what, Remedy? remedy = null) => new(what, remedy ?? Remedy.None) { IsWarning = true };
 

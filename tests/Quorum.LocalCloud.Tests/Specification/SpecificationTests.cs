@@ -13,6 +13,7 @@ public sealed class SpecificationTests(ITestOutputHelper output)
     [
         nameof(ElasticsearchClient.InTurnAsync), // lists nodes for requests that go past the client
         nameof(ElasticsearchClient.RunJobAsync), // runs a script on the bastion
+        nameof(ElasticsearchClient.SurveyAsync), // the tour calls it through WhyAwayAsync
         nameof(ElasticsearchClient.TurnToAnotherAsync), // sends the request of WhyAwayAsync, or none
     ];
 

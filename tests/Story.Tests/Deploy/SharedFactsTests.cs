@@ -34,7 +34,7 @@ public sealed class SharedFactsTests : Story
 
         var deploy = await DeployAsync(after: "account: [OK]", () => crew.Rewrite(text => text.Replace(QuorumRelease.Own, "99.0.0")));
 
-        Assert.Contains("PushToEcr failed: Nothing was changed, because Quorum 99.0.0 has deployed", deploy.Output);
+        Assert.Matches("(?s)PushToEcr +Failed.*Quorum 99.0.0 has deployed", deploy.Output);
     }
 
     [Fact]

@@ -76,15 +76,16 @@ public sealed class HistoryTests : Story
     {
         foreach (var number in Enumerable.Range(1, 1000)) WriteList(number, "first");
         Lab.Set("SlotsPerZone", "20");
-        foreach (var number in Enumerable.Range(1, 21)) await RecordAsync(number);
-        var whole = new Runner();
-        await whole.RunAsync(() => RecordAsync(22));
+        foreach (var number in Enumerable.Range(1, 22)) await RecordAsync(number);
         var before = await Lab.MustAsync("History");
 
-        foreach (var write in Enumerable.Range(0, whole.Writes.Count - 1))
+        // The number of chunks depends on how the text compresses, so the last kill is the one just before the record's own write.
+        for (var write = 1; ; write++)
         {
-            await new Runner(diesAt: write, isWritten: true).RunAsync(() => RecordAsync(23));
+            var killed = new Runner(diesAt: write);
+            await killed.RunAsync(() => RecordAsync(23));
             Assert.Equal(before, await Lab.MustAsync("History"));
+            if (killed.Writes[^1].Name.EndsWith("/roll/deployed", StringComparison.Ordinal)) break;
         }
 
         using var context = new StageContext(Lab.Settings, Lab.Clock);

@@ -7,7 +7,7 @@ namespace Quorum.Declarations.Fit;
 /// <param name="IsRefused">False for a warning.</param>
 internal sealed record Misfit(Definition In, string What, Remedy Remedy, bool IsRefused = false) : Problem(What, Remedy)
 {
-    public override bool IsWarning => !IsRefused;
+    internal override bool IsWarning => !IsRefused;
 
     public override string ToString() => $"{In.Place}: {What} → {Remedy}".ReplaceLineEndings(" ");
 }
