@@ -1,6 +1,4 @@
-using Quorum.Infra.Components;
 using Quorum.Provisioning;
-using Quorum.Rollout;
 using Quorum.Secrets;
 
 namespace Quorum.Tests.Certificates;

@@ -1,5 +1,4 @@
 using Quorum.Cluster.Expiry;
-using Quorum.Rollout;
 using Quorum.Status;
 using static Quorum.Stories.Certificates.ClusterCertificates;
 

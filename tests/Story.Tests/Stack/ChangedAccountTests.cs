@@ -2,8 +2,8 @@ using System.Text.Json.Nodes;
 using Quorum.LocalCloud.Apply;
 using Quorum.LocalCloud.Ec2;
 using Quorum.LocalCloud.Resources;
-using Quorum.Testing.Machine;
 using Quorum.Stories.Stack.Company;
+using Quorum.Testing.Machine;
 
 namespace Quorum.Stories.Stack;
 

@@ -1,6 +1,5 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using Quorum.Cluster.Deployments;
 using Quorum.Deploy.Planning;
 using Quorum.Foundation;
 

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using Quorum.Clients.Aws;
-using static Quorum.Stack.Graph.AwsTypes;
 using static Quorum.Stack.Engines.PulumiExport;
+using static Quorum.Stack.Graph.AwsTypes;
 
 namespace Quorum.Stack.Engines;
 

@@ -1,5 +1,3 @@
-using System.Text;
-using Amazon.ECR.Model;
 using Quorum.Foundation;
 using Quorum.Registry;
 using Quorum.Tests.Smoke;

@@ -8,7 +8,6 @@ using Quorum.Local;
 using Quorum.Pipeline;
 using Quorum.Registry;
 using Quorum.Settings;
-using Repository = Quorum.Tests.Images.Repository;
 
 namespace Quorum.Tests.Images.Registry;
 
