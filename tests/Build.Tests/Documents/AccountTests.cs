@@ -25,7 +25,7 @@ public sealed class AccountTests : IClassFixture<EmptyAccount>
         string[] clusters =
         [
             "Curl", "Export", "RefreshInstances", "Rollback", "RotateSecrets", "Smoke", "RestoreData", "WipeSlot",
-            "StartSlots", "MoveIn", "RenewCertificates", "Restart", "Keystore",
+            "StartSlots", "MoveIn", "RenewCertificates", "RenewDue", "Restart", "Keystore",
         ];
         var others = DryRunTests.Changing().Except(["LocalUp", "LocalDown", .. clusters, .. DryRunTests.Pinning]).ToArray();
         // What needs a cluster says that there is none yet.
