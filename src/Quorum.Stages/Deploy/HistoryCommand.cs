@@ -1,3 +1,4 @@
+using Quorum.Cluster;
 using Quorum.Cluster.Deployments;
 using Quorum.Foundation;
 using Quorum.Running;
@@ -15,6 +16,7 @@ internal sealed record HistoryCommand : View
     {
         await run.Context.CheckLocalCloudAsync(run.Cancellation);
         await run.Context.CheckAccountOnAwsAsync(run.Progress, run.Cancellation);
+        await run.Context.RefuseWrongStackAsync(run.Cancellation);
         var (deployed, history) = await run.Context.Deployed.ReadRecordAsync(run.Cancellation);
         if (history.Damage is { } damage) throw new StageException($"There is no history to show: {damage}.", Advice.Plan);
 
