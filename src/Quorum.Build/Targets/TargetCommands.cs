@@ -28,7 +28,7 @@ namespace Quorum.Build.Targets;
 
 /// <summary>
 /// Makes the command of each target from the build's parameters. It needs no engine, because the commands of a run are
-/// checked before the engine starts.
+/// checked before the engine starts. Each property has the name of its target.
 /// </summary>
 internal sealed class TargetCommands(BuildInput input)
 {
@@ -186,51 +186,7 @@ internal sealed class TargetCommands(BuildInput input)
     /// <summary>Returns the commands of these targets. A target without a command is left out.</summary>
     public IReadOnlyList<Command> Of(IEnumerable<string> targets) => [.. targets.Select(Of).OfType<Command>()];
 
-    private Command? Of(string target) => target switch
-    {
-        nameof(ILocalCloud.LocalUp) => LocalUp,
-        nameof(ILocalCloud.LocalDown) => LocalDown,
-        nameof(IBuildImage.BuildImage) => BuildImage,
-        nameof(IBuildImage.PinBaseImage) => PinBaseImage,
-        nameof(IBuildImage.NextPatch) => NextPatch,
-        nameof(IPushToEcr.PushToEcr) => PushToEcr,
-        nameof(IProvisionInfra.ProvisionInfra) => ProvisionInfra,
-        nameof(IProvisionInfra.PinAmi) => PinAmi,
-        nameof(IRollService.RollService) => RollService,
-        nameof(ISmokeTestCluster.SmokeTestCluster) => SmokeTestCluster,
-        nameof(ISmokeTestCluster.Smoke) => Smoke,
-        nameof(IPlan.Plan) => Plan,
-        nameof(IInspect.Status) => Status,
-        nameof(IInspect.Logs) => Logs,
-        nameof(IInspect.Curl) => Curl,
-        nameof(IOperate.Verify) => Verify,
-        nameof(QuorumBuild.TestAlarm) => TestAlarm,
-        nameof(IOperate.Connect) => Connect,
-        nameof(QuorumBuild.Kibana) => Kibana,
-        nameof(IOperate.RotateSecrets) => RotateSecrets,
-        nameof(QuorumBuild.Keystore) => Keystore,
-        nameof(IOperate.RefreshInstances) => RefreshInstances,
-        nameof(QuorumBuild.RenewCertificates) => RenewCertificates,
-        nameof(QuorumBuild.RenewDue) => RenewDue,
-        nameof(QuorumBuild.History) => History,
-        nameof(QuorumBuild.StartSlots) => StartSlots,
-        nameof(QuorumBuild.Restart) => Restart,
-        nameof(IOperate.Rollback) => Rollback,
-        nameof(Monitoring) => Monitoring,
-        nameof(IApplications.Application) => Application,
-        nameof(IApplications.Reader) => Reader,
-        nameof(IApplications.Shipper) => Shipper,
-        nameof(ISnapshots.Snapshot) => Snapshot,
-        nameof(ISnapshots.RestoreDrill) => RestoreDrill,
-        nameof(IRecover.RestoreData) => RestoreData,
-        nameof(QuorumBuild.MoveIn) => MoveIn,
-        nameof(IRecover.WipeSlot) => WipeSlot,
-        nameof(IDrill.Drill) => Drill,
-        nameof(IDestroy.Destroy) => Destroy,
-        nameof(QuorumBuild.Update) => Update,
-        nameof(QuorumBuild.Export) => Export,
-        _ => null,
-    };
+    private Command? Of(string target) => (Command?)typeof(TargetCommands).GetProperty(target)?.GetValue(this);
 
     /// <summary>Returns null for a parameter that was not given, or was given without a value.</summary>
     private string? Text(string parameter) => input.Items(parameter) is [] ? null : input.Text(parameter);

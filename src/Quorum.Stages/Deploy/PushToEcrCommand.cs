@@ -60,6 +60,7 @@ internal sealed record PushToEcrCommand : Command
 
     private async Task<StageRun<PushedImage>> EnsureAsync(CommandRun run, QuorumSettings settings, BuiltImage built)
     {
+        var gate = ScanGate.For(run.Context, settings);
         var ecr = run.Context.Aws.Ecr;
         var repository = new EcrRepository(ecr, settings);
         var (uri, changes) = await repository.EnsureAsync(run.Cancellation);
@@ -75,7 +76,7 @@ internal sealed record PushToEcrCommand : Command
         if (await retention.KeepAsync(image, built.Tag, run.Cancellation))
             done.Add("protected from ECR's lifecycle policy");
 
-        var scan = await ImageGuards.ScanAsync(new(run), settings, built.Parts, justPushed: existing is null);
+        var scan = await gate.RequireEachAsync(settings, built.Parts, justPushed: existing is null, run.Progress, run.Cancellation);
 
         var sbom = Sbom.Create(settings, built, uri, digest);
         var sbomFile = await SaveSbomAsync(settings, sbom, run.Cancellation);

@@ -92,7 +92,7 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
         outcome = await AfterRollAsync(rolled, users.RequireAsync(outcome, run.Cancellation));
         outcome = await AfterRollAsync(rolled, ApplyDeclarationsAsync(outcome));
         var after = await RemoveLeavingSlotsAsync(run, cluster);
-        (outcome, rolled) = await LeaveSpotAsync(run, after, outcome, rolled);
+        (outcome, rolled) = await new SpotRoll(run, after).FollowAsync(outcome, rolled);
         outcome = await AfterRollAsync(rolled, DeployKibanaAsync(run, after, image, outcome));
         outcome = await AfterRollAsync(rolled, new KeystoreCleanup(after).FinishAsync(outcome, run.Cancellation));
         outcome = await AdviseAsync(run, after, outcome);
@@ -196,27 +196,6 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
         if (!LeavingSlots.AreIn(cluster.Infra)) return cluster;
 
         return await new LeavingSlots(run.Context).RemoveAsync(cluster, run.Progress, run.Cancellation);
-    }
-
-    /// <summary>This follows the deployment's own roll, which may be what makes the cluster healthy enough for it.</summary>
-    private async Task<StageRun<RolledCluster>> LeaveSpotAsync(
-        CommandRun run, ProvisionedCluster cluster, StageOutcome outcome, RolledCluster rolled)
-    {
-        var onSpot = await AwsFailures.OrElse<List<SpotSlot>?>(_ => null, async () => await cluster.Spot.FindAsync(run.Cancellation));
-        if (onSpot is []) return new(outcome, rolled);
-
-        var movable = await new NewInstanceTypes(run.Context, cluster).KeepingTheirTypeAsync(onSpot ?? [], run.Cancellation);
-        if (movable.Count < onSpot?.Count)
-            outcome = outcome.Advising("a slot cannot leave Spot while a rollback holds back its new instance type; revert that type");
-        if (movable.Count > 0)
-        {
-            (var moved, rolled) = await new SpotRoll(run, cluster).RunAsync(Name, movable);
-            var before = outcome.Result == StageResult.Changed ? $"{outcome.Summary}; " : "";
-            outcome = outcome.With([.. moved.Facts.Except(outcome.Facts)]);
-            outcome = outcome with { Result = StageResult.Changed, Summary = $"{before}Spot {moved.Summary}" };
-        }
-
-        return new(await cluster.Spot.WarnAsync(outcome, run.Cancellation), rolled);
     }
 
     private static async Task<StageOutcome> DeployKibanaAsync(

@@ -1,3 +1,4 @@
+using Quorum.Clients.Aws;
 using Quorum.Cluster;
 using Quorum.Cluster.Slots;
 using Quorum.Foundation;
@@ -12,7 +13,27 @@ internal sealed class SpotRoll(CommandRun run, ProvisionedCluster cluster)
 {
     public const string Reason = "to move from Spot to On-Demand";
 
-    public async Task<StageRun<RolledCluster>> RunAsync(string stage, IReadOnlyList<SpotSlot> slots)
+    /// <summary>This follows the deployment's own roll, which may be what makes the cluster healthy enough for it.</summary>
+    public async Task<StageRun<RolledCluster>> FollowAsync(StageOutcome outcome, RolledCluster rolled)
+    {
+        var onSpot = await AwsFailures.OrElse<List<SpotSlot>?>(_ => null, async () => await cluster.Spot.FindAsync(run.Cancellation));
+        if (onSpot is []) return new(outcome, rolled);
+
+        var movable = await new NewInstanceTypes(run.Context, cluster).KeepingTheirTypeAsync(onSpot ?? [], run.Cancellation);
+        if (movable.Count < onSpot?.Count)
+            outcome = outcome.Advising("a slot cannot leave Spot while a rollback holds back its new instance type; revert that type");
+        if (movable.Count > 0)
+        {
+            (var moved, rolled) = await RunAsync(outcome.Stage, movable);
+            var before = outcome.Result == StageResult.Changed ? $"{outcome.Summary}; " : "";
+            outcome = outcome.With([.. moved.Facts.Except(outcome.Facts)]);
+            outcome = outcome with { Result = StageResult.Changed, Summary = $"{before}Spot {moved.Summary}" };
+        }
+
+        return new(await cluster.Spot.WarnAsync(outcome, run.Cancellation), rolled);
+    }
+
+    private async Task<StageRun<RolledCluster>> RunAsync(string stage, IReadOnlyList<SpotSlot> slots)
     {
         var names = Words.List(slots.Select(slot => slot.Name));
         run.Progress.Report(new("instances", $"restarting {names} {Reason}"));

@@ -1,4 +1,5 @@
 using Quorum.Aws;
+using Quorum.Clients.Sharing;
 using Quorum.Foundation;
 using Quorum.Provisioning;
 using Quorum.Provisioning.Pinning;
@@ -13,6 +14,8 @@ internal sealed class ClusterStack : IDisposable
 {
     /// <summary>So many fit into a standard SSM parameter.</summary>
     private const int MostRuns = 6;
+
+    private static readonly Question Export = new(Topic.Stack, nameof(StackState));
 
     private readonly StackAccess _access;
     private readonly IProgress<StageProgress> _progress;
@@ -37,7 +40,7 @@ internal sealed class ClusterStack : IDisposable
     public StackClients Clients => field ??= _access.Clients?.Invoke() ?? StackClients.Of(_ownClients = new(Settings));
 
     /// <summary>Null on the embedded AWS, where reading the state costs nothing.</summary>
-    private SharedExport? Export => Settings.Cloud == CloudKind.Aws ? Clients.Export : null;
+    private Facts? Facts => Settings.Cloud == CloudKind.Aws ? Clients.Facts : null;
 
     private bool IsUnsettled => State.Pending.Count > 0
         || RepairNote.In(State.Graph) is not null
@@ -65,7 +68,7 @@ internal sealed class ClusterStack : IDisposable
 
     public async Task ReadAsync(CancellationToken cancellation)
     {
-        Export?.Forget();
+        Facts?.Discard(Export.Equals);
         await ReadOnceAsync(cancellation);
     }
 
@@ -163,7 +166,7 @@ internal sealed class ClusterStack : IDisposable
         }
         finally
         {
-            Export?.Forget();
+            Facts?.Discard(Export.Equals);
         }
 
         if (staysOnRecord) _record = _record! with { Runs = [own.EndedAt(_access.Clock.Now)] };
@@ -187,7 +190,7 @@ internal sealed class ClusterStack : IDisposable
     }
 
     private async Task ReadOnceAsync(CancellationToken cancellation) =>
-        State = await (Export?.GetAsync(() => Engine.ReadAsync(cancellation)) ?? Engine.ReadAsync(cancellation));
+        State = await (Facts?.ReadAsync(Export, () => Engine.ReadAsync(cancellation), cancellation) ?? Engine.ReadAsync(cancellation));
 
     private async Task<StackRecord> RecordAsync(CancellationToken cancellation) =>
         _record ??= await StackRecord.ReadAsync(Clients.Ssm, Settings, cancellation);

@@ -4,6 +4,7 @@ using Amazon.KeyManagementService;
 using Amazon.S3;
 using Amazon.SimpleSystemsManagement;
 using Quorum.Aws;
+using Quorum.Clients.Sharing;
 using Quorum.Foundation;
 using Quorum.Settings;
 using Quorum.Stack.Engines;
@@ -18,7 +19,7 @@ internal sealed record StackClients(IAmazonECS Ecs, IAmazonEC2 Ec2, IAmazonSimpl
     public bool HoldsClusterLock { get; init; }
 
     /// <summary>Null when each reader exports the stack itself.</summary>
-    public SharedExport? Export { get; init; }
+    public Facts? Facts { get; init; }
 
     /// <inheritdoc cref="AwsClients.SignedForAChangeAsync"/>
     public Func<string, Task<HttpClient>> SignedForAChange { get; init; } = service => Task.FromResult(Signed(service));

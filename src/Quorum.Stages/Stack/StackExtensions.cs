@@ -1,3 +1,4 @@
+using Quorum.Clients.Sharing;
 using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Provisioning;
@@ -14,12 +15,10 @@ internal static class StackExtensions
         /// <summary>Null for a local profile, which has its account to itself.</summary>
         public AccountFit? Fit => context.Settings.Cloud == CloudKind.Aws ? new(context.Settings, context.Aws.Ec2, context.Aws.Kms) : null;
 
-        public SharedExport StackExport => context.Part(() => new SharedExport());
-
         public StackClients StackClients() => Quorum.Stack.StackClients.Of(context.Aws) with
         {
             HoldsClusterLock = context.Aws.Permit is not null,
-            Export = context.StackExport,
+            Facts = context.Facts,
         };
 
         /// <summary>Guards a command that makes something before ProvisionInfra has looked at the account.</summary>

@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using Quorum.Pipeline;
 using Quorum.Rollout;
 using Quorum.Rollout.Rules;
@@ -78,6 +77,37 @@ public sealed class PlanAgreementTests
         Assert.Contains("Plan failed: The roll would halt before it stops a node, by zero-replicas", (await lab.RunAsync("Plan")).Output);
     }
 
+    [Fact]
+    public async Task Plan_OfANewKibana_SaysThatItsGuardIsNotChecked()
+    {
+        await using var lab = await Lab.OpenAsync(Shape.Deployed);
+        lab.Copy.Configure(("Kibana", "true"));
+
+        Assert.Contains("Not checked: kibana (ProvisionInfra must create", (await lab.MustAsync("Plan")).Output);
+    }
+
+    [Fact]
+    public async Task Plan_OfANewInstanceTypeAndANewImage_NamesBothReasons()
+    {
+        await using var lab = await Lab.OpenAsync(Shape.Deployed);
+        lab.ConfigureRecovery("61mb");
+
+        var plan = await lab.MustAsync("Plan --slot-instance-type r6i.xlarge");
+
+        Assert.Contains("es-c1: for an instance of the new type, and for the new image", plan.Output);
+    }
+
+    [Fact]
+    public async Task Plan_WithWrongScanExceptions_FailsLikeDeploy()
+    {
+        await using var lab = await Lab.OpenAsync(Shape.Deployed);
+        lab.Copy.Write("images/elasticsearch/scan-exceptions.json", """[{"name": "CVE-1", "until": "2030-01-01", "reason": ""}]""");
+
+        await AssertAgreementAsync(lab, "scan-exceptions");
+
+        Assert.Contains("CVE-1 gives no reason", (await lab.RunAsync("Plan")).Output);
+    }
+
     private static async Task AssertAgreementAsync(Lab lab, string name)
     {
         using var recording = new Recording(lab, name);
@@ -91,7 +121,7 @@ public sealed class PlanAgreementTests
         var all = $"{plan.Output}\n{dryRun.Output}\n{deploy.Output}";
         Assert.True(plan.Succeeded == dryRun.Succeeded, $"The plan and the dry run disagree.\n{all}");
         if (deploy.Succeeded) Assert.True(plan.Succeeded, $"The plan fails, but Deploy succeeds.\n{all}");
-        else if (!plan.Succeeded) Assert.True(FailureOf(plan).Contains(ReasonOf(deploy)), $"The reasons differ.\n{all}");
+        else if (!plan.Succeeded) Assert.True(PrintedRefusal.Agree(plan.Output, deploy.Output), $"The reasons differ.\n{all}");
         else Assert.True(HasStoppedANode(deploy) || (HasWaited(lab, deploy) && plan.Output.Contains(Waits)), $"Only Deploy fails.\n{all}");
     }
 
@@ -100,16 +130,6 @@ public sealed class PlanAgreementTests
     /// <summary>A roll halts by a patient rule only after it has waited for it. While copies move, it outlasts the lab.</summary>
     private static bool HasWaited(Lab lab, RecordedRun deploy) =>
         lab.Cancellation.IsCancellationRequested
-        || AllRules.InOrder.Any(rule => ReasonOf(deploy) == $"by {rule.Name}:" && rule.Patience(new Policy()) > TimeSpan.Zero);
-
-    private static string FailureOf(RecordedRun run) =>
-        Regex.Match(run.Output, @"(?ms)^\w+ (?:failed|stopped before it changed the cluster): (.+)").Groups[1].Value;
-
-    private static string ReasonOf(RecordedRun deploy)
-    {
-        var rule = Regex.Match(deploy.Output, @"(?<=halted )by [\w-]+:");
-        var reason = rule.Success ? rule.Value : FailureOf(deploy).Split('\n')[0];
-        Assert.NotEmpty(reason);
-        return reason;
-    }
+        || AllRules.InOrder.Where(rule => rule.Patience(new Policy()) > TimeSpan.Zero)
+            .Any(rule => PrintedRefusal.ReasonIn(deploy.Output) == $"by {rule.Name}:");
 }

@@ -4,6 +4,7 @@ using Amazon.Runtime;
 using Quorum.Foundation;
 using Quorum.LocalCloud.Iam;
 using Quorum.Stack.Graph;
+using Quorum.Stories.Deploy;
 using Quorum.Testing.Machine;
 
 namespace Quorum.Stories.Histories;
@@ -58,6 +59,7 @@ internal sealed partial class PlanTrial(Lab lab, History history)
         if (deployment.Refusal is { } refusal)
         {
             if (plan.Succeeded && !refusal.Contains(OnlyTheAccountShows)) yield return "passes, but Deploy is refused";
+            if (!plan.Succeeded && !PrintedRefusal.Agree(plan.Output, refusal)) yield return $"does not say: {PrintedRefusal.ReasonIn(refusal)}";
             yield break;
         }
         if (!plan.Succeeded)

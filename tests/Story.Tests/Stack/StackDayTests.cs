@@ -2,6 +2,8 @@ using System.Net.Http.Json;
 using System.Runtime.Versioning;
 using System.Text.Json.Nodes;
 using Quorum.Aws;
+using Quorum.Deploy;
+using Quorum.Hosting;
 using Quorum.Infra;
 using Quorum.LocalCloud.Apply;
 using Quorum.LocalCloud.Resources;
@@ -313,6 +315,22 @@ public sealed class PulumiDayTests : StackDays
         Assert.Matches("(?s)removing the lock of a run that died.*es-a1-data: adopted", (await Lab.MustAsync(Provision)).Output);
         Assert.Distinct(await NamesAsync());
         Assert.Contains("nothing to change", (await Lab.MustAsync(Provision)).Output);
+    }
+
+    [Fact]
+    public async Task Stack_AfterATeamsOwnCodeMayHaveRun_IsExportedAgain()
+    {
+        using var aws = (OnAws)(await BeginAsync())!;
+        await Lab.MustAsync(Provision);
+        using var context = new Pipeline.StageContext(Lab.Settings, Lab.Clock);
+        await PreviewAsync();
+        var earlier = aws.Pulumi.Calls.Count;
+
+        await PreviewAsync();
+
+        Assert.Single(aws.Pulumi.Calls.Skip(earlier), call => call.StartsWith("stack export"));
+
+        Task PreviewAsync() => new SingleRun(context) { DryRun = true }.RunAsync(new ProvisionInfraCommand(), Lab.Cancellation);
     }
 
     [Fact]

@@ -18,7 +18,7 @@ internal sealed class Facts(Func<DateTimeOffset> now, Func<Exception, bool> mayP
 
     public async Task<T> ReadAsync<T>(Question question, Func<Task<T>> read, CancellationToken cancellation)
     {
-        var isKept = question.Topic == Topic.Route || (AreShared && Volatile.Read(ref _suspensions) == 0);
+        var isKept = question.OutlastsPolls || (AreShared && Volatile.Read(ref _suspensions) == 0);
         if (!isKept) return await read();
 
         var own = new TaskCompletionSource<Task<T>>();
@@ -37,10 +37,10 @@ internal sealed class Facts(Func<DateTimeOffset> now, Func<Exception, bool> mayP
     }
 
     /// <summary>Discards the facts that may have changed while the run was waiting.</summary>
-    public void DiscardAfterPause() => Discard(question => question.Topic is not (Topic.Caller or Topic.Route));
+    public void DiscardAfterPause() => Discard(question => question is { Topic: not Topic.Caller, OutlastsPolls: false });
 
     /// <summary>Discards the facts that the write of a resource may have changed.</summary>
-    public void DiscardAfterWrite() => Discard(question => question is { Topic: not Topic.Caller, Parameter: null });
+    public void DiscardAfterWrite() => Discard(question => question is { Topic: not (Topic.Caller or Topic.Stack), Parameter: null });
 
     /// <summary>Discards everything that can change. Call it before the reads that decide on a stop or a deletion.</summary>
     public void Discard() => Discard(question => question.Topic != Topic.Caller);
@@ -69,7 +69,8 @@ internal sealed class Facts(Func<DateTimeOffset> now, Func<Exception, bool> mayP
     {
         lock (_known)
         {
-            if (_known.TryGetValue(question, out var known) && now() - known.At < Lifetime) return (Task<T>)known.Answer;
+            var isKnown = _known.TryGetValue(question, out var known);
+            if (isKnown && (question.Topic == Topic.Stack || now() - known.At < Lifetime)) return (Task<T>)known.Answer;
 
             _known[question] = (own, now());
             return own;
@@ -82,7 +83,7 @@ internal sealed class Facts(Func<DateTimeOffset> now, Func<Exception, bool> mayP
         {
             return await read();
         }
-        catch (Exception failure) when (failure is OperationCanceledException || question.Topic == Topic.Route || mayPass(failure))
+        catch (Exception failure) when (failure is OperationCanceledException || question.OutlastsPolls || mayPass(failure))
         {
             Discard(known => known == question);
             throw;

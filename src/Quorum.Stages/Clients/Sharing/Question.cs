@@ -20,9 +20,16 @@ internal enum Topic
     /// resource outdates it.
     /// </summary>
     Route,
+
+    /// <summary>Pulumi's state. An export takes seconds, and neither a pause nor our clients' writes change the state.</summary>
+    Stack,
 }
 
 /// <summary>Names a fact. Equal questions share their answer.</summary>
 /// <param name="Key">It must hold everything that the answer depends on, and no secret.</param>
 /// <param name="Parameter">The name or the path of the parameters whose write outdates the answer.</param>
-internal sealed record Question(Topic Topic, object Key, string? Parameter = null);
+internal sealed record Question(Topic Topic, object Key, string? Parameter = null)
+{
+    /// <summary>Such an answer is kept even while nothing else is shared. A failure to read it is never kept.</summary>
+    public bool OutlastsPolls => Topic is Topic.Route or Topic.Stack;
+}

@@ -95,7 +95,6 @@ internal sealed class ClusterLock(StageContext context) : IAsyncDisposable
                 $"Waiting for the lock of {holder}. If that run has died, the lock is free within {Durations.Text(policy.Lock.Expiry)}."),
         };
         await taken.TakeAsync(context.Settings.ClusterName, cancellation);
-        context.StackExport.Forget();
 
         // The run that held the lock until now may have changed anything.
         context.Facts.Discard();

@@ -1,5 +1,6 @@
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
+using Quorum.Input.Settings;
 using Quorum.Rollout;
 
 using static Quorum.Deploy.Guards.Before;
@@ -25,11 +26,15 @@ internal static class AllGuards
             Consent = "--allow-versions",
             Since = earlier => VersionGuards.Judge(earlier.VersionStep) is { } step ? earlier.WithConsentInTheProfile(step) : null,
         },
-        Guard.Of("base-image", Build, ImageGuards.RequirePinsAsync) with { IsPartOfTheWork = true, Since = earlier => earlier.Pins() },
+        Guard.Of("base-image", Build, ImageGuards.ReadImageAsync, ImageGuards.IsPinned) with
+        {
+            IsPartOfTheWork = true,
+            Since = earlier => earlier.Pins(),
+        },
         Guard.Of("kibana-image", Build, ImageGuards.RequireKibanaAsync) with { MayStayUnchecked = true },
         Guard.Of("rollback", Build, HistoryGuards.ReadNextAsync, HistoryGuards.Judge) with { Consent = Allow, IsPartOfTheWork = true },
 
-        Guard.Of("release", Push, HistoryGuards.RequireReleaseAsync) with { Consent = Allow, IsPartOfTheWork = true },
+        Guard.Of("release", Push, HistoryGuards.ReadReleaseAsync, HistoryGuards.Judge) with { Consent = Allow, IsPartOfTheWork = true },
         Guard.Of("other-work", Push, HistoryGuards.ReadOtherWorkAsync, HistoryGuards.Judge) with
         {
             IsPartOfTheWork = true,
@@ -57,11 +62,16 @@ internal static class AllGuards
         Guard.Of("https-certificate", Provision, SecretGuards.RequireHttpsAsync) with { IsPartOfTheWork = true, MayStayUnchecked = true },
 
         Guard.Of("certificates", Rolling, SecretGuards.ReadLivesAsync, SecretGuards.Judge) with { MayStayUnchecked = true },
-        Guard.Of("task-conditions", Rolling, NodeGuards.RequireConditionsAsync) with { Consent = SkipRules, MayStayUnchecked = true },
+        Guard.Of("task-conditions", Rolling, NodeGuards.ReadConditionsAsync, NodeGuards.Judge, NodeGuards.Note) with
+        {
+            Consent = SkipRules,
+            MayStayUnchecked = true,
+            ProvisionMayRepair = true,
+        },
         Guard.Of("own-data", Rolling, NodeGuards.ReadWhyApartAsync, NodeGuards.OwnData) with { MayStayUnchecked = true },
         Guard.Of("security-index", Rolling, NodeGuards.ReadWhyRedAsync, NodeGuards.SecurityIndex) with { MayStayUnchecked = true },
 
-        Guard.Of("kibana", FirstStop, NodeGuards.RequireKibanaAsync) with { MayStayUnchecked = true },
+        Guard.Of("kibana", FirstStop, NodeGuards.RequireKibanaAsync) with { MayStayUnchecked = true, ProvisionMayRepair = true },
         Guard.Of("definitions", FirstStop, NodeGuards.RequireDefinitionsAsync),
         Guard.Of("upgrade-data", FirstStop, VersionGuards.ReadDataAsync, VersionGuards.Judge, VersionGuards.Note) with
         {
@@ -122,9 +132,14 @@ internal static class AllGuards
     {
         try
         {
-            return await guard.Ask(run);
+            var problem = await guard.Ask(run);
+            if (problem is not null && run.IsPreview && guard.ProvisionMayRepair && await run.HasSomethingToProvisionAsync())
+                throw new NotCheckedException("a check fails now, but ProvisionInfra runs first and may repair that");
+
+            return problem;
         }
-        catch (Exception unread) when (run.IsPreview && guard.MayStayUnchecked && IsAFailedRead(unread))
+        catch (Exception unread)
+            when (run.IsPreview && (unread is NotCheckedException || (guard.MayStayUnchecked && IsAFailedRead(unread))))
         {
             run.Unchecked.Add((guard.Name, unread.Message));
             return null;

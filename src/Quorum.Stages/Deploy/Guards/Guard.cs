@@ -35,6 +35,9 @@ internal sealed record Guard(string Name, Before Stages, Func<GuardedRun, Task<P
     /// </summary>
     public bool MayStayUnchecked { get; init; }
 
+    /// <summary>A preview sees the account before ProvisionInfra has run, so what this guard refuses there may pass afterwards.</summary>
+    public bool ProvisionMayRepair { get; init; }
+
     /// <param name="read">Returns null when the guard does not apply to this run.</param>
     /// <param name="judge">A pure function of the facts.</param>
     /// <param name="passed">Tells the run what was found, when that is no refusal.</param>

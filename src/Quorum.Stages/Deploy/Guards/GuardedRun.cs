@@ -52,19 +52,23 @@ internal sealed record GuardedRun(
     /// <returns>Null in the preview of a first deployment.</returns>
     public async Task<ProvisionedCluster?> ClusterAsync()
     {
+        if (Results.Cluster is { } known) return known;
+
         try
         {
-            return Results.Cluster ?? (Results.Found = await Context.FindClusterAsync(Cancellation));
+            if (IsPreview && await Context.Provisioning().FindOutputsAsync(Settings, Cancellation) is null) return null;
+
+            return Results.Found = await Context.FindClusterAsync(Cancellation);
         }
-        catch (StageException none) when (IsPreview && none is not WrongStackException)
+        catch (StageException unread) when (IsPreview && unread is not WrongStackException)
         {
-            return null;
+            throw new NotCheckedException(unread.Message);
         }
     }
 
     public Task<StackPlan> StackPlanAsync() => Once(() => new StackUpdate(Context, Progress).PlanAsync(Cancellation));
 
-    public Task<RollPreview> RollAsync() => Once(() => RollPreview.MakeAsync(Context, Image, Cancellation));
+    public Task<RollPreview> RollAsync() => Once(() => RollPreview.MakeAsync(Context, Results.Cluster, Image, Cancellation));
 
     public Task<DeclaredPlan> DeclaredAsync() => Once(async () =>
     {
@@ -76,7 +80,13 @@ internal sealed record GuardedRun(
     public async Task RequireMoreThanThePlansRoleAsync()
     {
         if (IsPreview && await Context.HasRoleAsync("nightly", Cancellation))
-            throw new RefusedPortException("the plan's role may not read what they need");
+            throw new NotCheckedException("the plan's role may not read what they need");
+    }
+
+    public async Task<bool> HasSomethingToProvisionAsync()
+    {
+        var lost = await LostParameters.FindAsync(Context, Cancellation);
+        return lost.All.Count > 0 || !(await StackPlanAsync()).IsEmpty;
     }
 
     public StageOutcome AddTo(StageOutcome outcome) =>

@@ -3,6 +3,7 @@ using Quorum.Cluster.Records;
 using Quorum.Foundation;
 using Quorum.History;
 using Quorum.Running.Unfinished;
+using Quorum.Settings;
 
 namespace Quorum.Deploy.Guards;
 
@@ -23,8 +24,10 @@ internal static class HistoryGuards
 
     public static Problem? Judge(NextDeployment next) => Problem.Of(next.Refusal);
 
-    public static async Task RequireReleaseAsync(GuardedRun run) =>
-        (await run.Context.LookAtDeployedAsync(run.Cancellation)).RequireNoNewerRelease(run.Settings);
+    public static async Task<Releases?> ReadReleaseAsync(GuardedRun run) =>
+        new(await run.Context.LookAtDeployedAsync(run.Cancellation), run.Settings);
+
+    public static Problem? Judge(Releases releases) => Problem.Of(() => releases.Deployed.RequireNoNewerRelease(releases.Settings));
 
     /// <summary>In a dry run, the runner meets the unfinished work with each stage.</summary>
     public static async Task<OtherWork?> ReadOtherWorkAsync(GuardedRun run)
@@ -42,6 +45,8 @@ internal static class HistoryGuards
         new[] { Advice.ProvisionInfra, Advice.RollService }.Any(stage => AllWorks.Meet(stage, earlier) == Meeting.Waits);
 
     internal sealed record Foreign(RemovalJudge Judge, List<ForeignChanges> Changes);
+
+    internal sealed record Releases(Deployed Deployed, QuorumSettings Settings);
 
     internal sealed record OtherWork(string? Holder, IReadOnlyList<WorkRecord> Unfinished);
 }

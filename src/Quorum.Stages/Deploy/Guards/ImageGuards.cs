@@ -9,7 +9,9 @@ namespace Quorum.Deploy.Guards;
 /// <summary>Refuses an image that may not be built or deployed.</summary>
 internal static class ImageGuards
 {
-    public static Task RequirePinsAsync(GuardedRun run) => run.Image.MissingPin is { } missing ? throw missing : Task.CompletedTask;
+    public static Task<PlannedImage?> ReadImageAsync(GuardedRun run) => Task.FromResult<PlannedImage?>(run.Image);
+
+    public static Problem? IsPinned(PlannedImage image) => Problem.Of(image.MissingPin);
 
     /// <summary>Checks Kibana's file, its pin and its repository before anything is built.</summary>
     public static async Task RequireKibanaAsync(GuardedRun run)
@@ -33,33 +35,18 @@ internal static class ImageGuards
     /// <summary>Only an image that the registry has already can have been scanned.</summary>
     public static async Task RequireScanAsync(GuardedRun run)
     {
+        // Making a gate checks the file of exceptions, and that needs no permission.
+        var images = new[] { run.Image, run.Image.Kibana }.OfType<PlannedImage>();
+        var gates = images.ToDictionary(image => image, image => ScanGate.For(run.Context, image.Settings));
+
         await run.RequireMoreThanThePlansRoleAsync();
-        foreach (var image in new[] { run.Image, run.Image.Kibana }.OfType<PlannedImage>())
+        foreach (var (image, gate) in gates)
         {
             var (tag, digest) = await image.LookAsync(run.Cancellation);
-            if (digest is not null) await ScanAsync(run, image.Settings, ImagePart.Of(image.Settings, tag), justPushed: false);
+            if (digest is null) continue;
+
+            var parts = ImagePart.Of(image.Settings, tag);
+            await gate.RequireEachAsync(image.Settings, parts, justPushed: false, run.Progress, run.Cancellation);
         }
-    }
-
-    // ECR scans the image of each platform, and not the index over them.
-    public static async Task<string> ScanAsync(
-        GuardedRun run, QuorumSettings settings, IReadOnlyList<ImagePart> parts, bool justPushed)
-    {
-        var repository = new EcrRepository(run.Context.Aws.Ecr, settings);
-        var exceptions = ScanException.Read(settings.ImageFolder);
-        var gate = new ScanGate(run.Context.Aws.Ecr, run.Context.Clock, exceptions) { Product = settings.Product };
-
-        var results = new List<string>();
-        foreach (var part in parts)
-        {
-            var image = await repository.ImageAsync(part.Tag, run.Cancellation);
-            if (image is null) continue;
-
-            var found = await gate.RequireAsync(
-                settings.RepositoryName, image.ImageDigest, justPushed, run.Progress, run.Cancellation);
-            results.Add(parts.Count == 1 ? found : $"{part.Platform}: {found}");
-        }
-
-        return string.Join("; ", results);
     }
 }

@@ -1,5 +1,8 @@
+using System.Collections.Immutable;
 using Quorum.Clients.Aws;
 using Quorum.Clients.Internet;
+using Quorum.Clients.Sharing;
+using Quorum.Cluster;
 using Quorum.Cluster.Records;
 using Quorum.Deploy.Planning;
 using Quorum.Foundation;
@@ -10,6 +13,7 @@ using Quorum.Roll;
 using Quorum.Rollout;
 using Quorum.Running;
 using Quorum.Secrets;
+using Quorum.Smoke;
 using Quorum.Status;
 using Quorum.Verification;
 
@@ -18,10 +22,10 @@ namespace Quorum.Deploy.Guards;
 /// <summary>Refuses a roll that would stop nodes and then fail.</summary>
 internal static class NodeGuards
 {
-    /// <summary>Checks what the slots' tasks need, with the permissions of the task execution role.</summary>
-    public static async Task RequireConditionsAsync(GuardedRun run)
+    /// <summary>Reads what the slots' tasks need, with the permissions of the task execution role.</summary>
+    public static async Task<TaskConditions?> ReadConditionsAsync(GuardedRun run)
     {
-        if (await run.ClusterAsync() is not { } cluster) return;
+        if (await run.ClusterAsync() is not { } cluster) return null;
 
         await run.RequireMoreThanThePlansRoleAsync();
         var skipped = RollPolicies.For(run.Settings).SkipRules;
@@ -35,17 +39,15 @@ internal static class NodeGuards
         var reader = new VerifyReader(run.Context.Aws, run.Settings, cluster.Infra, downloads, run.Context.Clock);
         var image = run.Results.Pushed?.ByDigest ?? await ImageInTheRegistryAsync(run);
         var facts = await reader.ReadForARollAsync(image, run.Cancellation, write: !run.IsPreview);
-        try
-        {
-            run.Notes.Add(Preflight.Require(facts, Preflight.BeforeTheRoll, skipped, run.Progress));
-        }
-        catch (StageException) when (run.IsPreview)
-        {
-            if (facts.RoleSession.Error is { } denied) throw new RefusedPortException(denied);
-            await RequireNothingToRepairAsync(run);
-            throw;
-        }
+        var conditions = new TaskConditions(facts, skipped);
+        if (run.IsPreview && facts.RoleSession.Error is { } denied && Judge(conditions) is not null) throw new NotCheckedException(denied);
+
+        return conditions;
     }
+
+    public static Problem? Judge(TaskConditions conditions) => Problem.Of(() => conditions.Require(new Progress<StageProgress>()));
+
+    public static void Note(GuardedRun run, TaskConditions conditions) => run.Notes.Add(conditions.Require(run.Progress));
 
     public static async Task<DiagnosedProblem?> ReadWhyApartAsync(GuardedRun run) =>
         await run.ClusterAsync() is { } cluster ? await cluster.Status.WhyApartAsync(run.Use, run.Cancellation) : null;
@@ -63,18 +65,12 @@ internal static class NodeGuards
     public static async Task RequireKibanaAsync(GuardedRun run)
     {
         if (run.IsPreview && !run.Settings.Kibana) return;
-        if ((await run.ClusterAsync())?.Kibana is not { } kibana || await AnsweringAsync(run) is null) return;
+        if (await run.ClusterAsync() is not { } cluster) return;
+        if (run.IsPreview && cluster.Kibana is null) throw new NotCheckedException("ProvisionInfra must create Kibana's resources first");
+        if (cluster.Kibana is not { } kibana || await AnsweringAsync(run) is null) return;
 
         await run.RequireMoreThanThePlansRoleAsync();
-        try
-        {
-            await kibana.RequireWayAsync(run.Cancellation);
-        }
-        catch (StageException) when (run.IsPreview)
-        {
-            await RequireNothingToRepairAsync(run);
-            throw;
-        }
+        await kibana.RequireWayAsync(run.Cancellation);
     }
 
     public static async Task RequireDefinitionsAsync(GuardedRun run)
@@ -107,14 +103,12 @@ internal static class NodeGuards
     private static async Task<ProvisionedCluster?> AnsweringAsync(GuardedRun run) =>
         await run.ClusterAsync() is { } cluster && await cluster.WhyAwayAsync(run.Use, run.Cancellation) is null ? cluster : null;
 
-    /// <summary>A preview sees the account before ProvisionInfra has run, so what fails there may pass afterwards.</summary>
-    private static async Task RequireNothingToRepairAsync(GuardedRun run)
-    {
-        var lost = await LostParameters.FindAsync(run.Context, run.Cancellation);
-        if (lost.All.Count > 0 || !(await run.StackPlanAsync()).IsEmpty)
-            throw new TransientPortException("a check fails now, but ProvisionInfra runs first and may repair that");
-    }
-
     private static Problem? Untouched(DiagnosedProblem problem) => Problem.Of(
         new StageException($"No slot was touched, because {problem}.", problem.Remedy) { IsHeldBySlot = problem.Name == "other-cluster" });
+
+    internal sealed record TaskConditions(VerifyFacts Facts, ImmutableHashSet<string> Skipped)
+    {
+        public KeyValuePair<string, string> Require(IProgress<StageProgress> progress) =>
+            Preflight.Require(Facts, Preflight.BeforeTheRoll, Skipped, progress);
+    }
 }

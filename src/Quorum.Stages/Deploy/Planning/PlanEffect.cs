@@ -18,7 +18,7 @@ internal sealed record PlanEffect(string Brief, params string[] Lines)
         select new PlanEffect($"{verb} Elasticsearch {version} → {wanted}");
 
     /// <summary>Returns the slots that come, go, get a larger volume, and restart.</summary>
-    /// <param name="restarts">A slot with several reasons is named once, with the first.</param>
+    /// <param name="restarts">A slot with several reasons is named once, with all of them.</param>
     public static IEnumerable<PlanEffect> OfSlots(
         IReadOnlyList<SlotOutputs> present, IReadOnlyList<SlotSpec> declared, IEnumerable<SlotNote> restarts)
     {
@@ -32,10 +32,12 @@ internal sealed record PlanEffect(string Brief, params string[] Lines)
             where now.VolumeSize > 0 && next.VolumeSize > now.VolumeSize
             select new SlotNote(now.Name, $"the volumes go from {now.VolumeSize} to {next.VolumeSize} GiB");
         var restarted =
-            from note in restarts.DistinctBy(note => note.Slot).OrderBy(note => note.Slot, StringComparer.Ordinal)
+            from note in restarts.OrderBy(note => note.Slot, StringComparer.Ordinal)
             let now = present.FirstOrDefault(slot => slot.Name == note.Slot)
             let next = declared.FirstOrDefault(slot => slot.Name == note.Slot)
-            select now is null || next is null ? note : note.WithItsCause(now, next);
+            let explained = now is null || next is null ? note : note.WithItsCause(now, next)
+            group explained.Note by note.Slot into reasons
+            select SlotNote.Joined(reasons.Key, reasons);
         return [.. Of("add", added), .. Of("remove", removed), .. Of("grow", grown), .. Of("restart", restarted)];
     }
 
@@ -82,6 +84,10 @@ internal sealed record SlotNote(string Slot, string Note)
 
     public static IEnumerable<SlotNote> Each(IEnumerable<string> slots, string note) =>
         slots.Select(slot => new SlotNote(slot, note));
+
+    /// <summary>Most reasons imply a new task definition, so that reason is given only when there is no other.</summary>
+    public static SlotNote Joined(string slot, IEnumerable<string> reasons) =>
+        new(slot, string.Join(", and ", reasons.Except([NewDefinition]).DefaultIfEmpty(NewDefinition)));
 
     /// <summary>Names the setting behind a new task definition, where it is one of the slot's own.</summary>
     public SlotNote WithItsCause(SlotOutputs now, SlotSpec next)

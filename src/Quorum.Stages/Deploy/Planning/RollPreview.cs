@@ -49,15 +49,15 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
     /// <summary>
     /// Makes the preview. It only reads, as the smoke user, so that read-only rights are enough for a plan.
     /// </summary>
+    /// <param name="cluster">Null unless the run has already found the cluster.</param>
     public static async Task<RollPreview> MakeAsync(
-        StageContext context, PlannedImage build, CancellationToken cancellation)
+        StageContext context, ProvisionedCluster? cluster, PlannedImage build, CancellationToken cancellation)
     {
         var (tag, digest) = await build.LookAsync(cancellation);
         var image = new PushedImage(await RepositoryUriAsync(context, cancellation), tag, digest ?? UnknownDigest);
-        ProvisionedCluster? cluster = null;
         try
         {
-            cluster = await context.FindClusterAsync(cancellation);
+            cluster ??= await context.FindClusterAsync(cancellation);
             var preview = await OfClusterAsync(context, cluster, image, cancellation);
             return await preview.WithSpotAsync(context, cluster, cancellation);
         }

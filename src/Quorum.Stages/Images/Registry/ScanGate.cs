@@ -1,7 +1,11 @@
 using System.Text.Json;
 using Amazon.ECR;
 using Amazon.ECR.Model;
+using Quorum.Clients.Pricing;
 using Quorum.Foundation;
+using Quorum.Images;
+using Quorum.Pipeline;
+using Quorum.Settings;
 
 namespace Quorum.Registry;
 
@@ -78,6 +82,27 @@ public sealed class ScanGate(IAmazonECR ecr, IClock clock, IReadOnlyList<ScanExc
         throw new StageException(
             $"The scan of {repository}@{digest} is still {status.Value} after {Limit.TotalMinutes:0} minutes.",
             "Run PushToEcr again: the image is pushed, it only waits for the scan.");
+    }
+
+    internal static ScanGate For(StageContext context, QuorumSettings settings) =>
+        new(context.Aws.Ecr, context.Clock, ScanException.Read(settings.ImageFolder)) { Product = settings.Product };
+
+    /// <summary>ECR scans the image of each platform, and not the index over them.</summary>
+    internal async Task<string> RequireEachAsync(
+        QuorumSettings settings, IReadOnlyList<ImagePart> parts, bool justPushed, IProgress<StageProgress> progress,
+        CancellationToken cancellation)
+    {
+        var repository = new EcrRepository(ecr, settings);
+        var results = new List<string>();
+        foreach (var part in parts)
+        {
+            if (await repository.ImageAsync(part.Tag, cancellation) is not { } image) continue;
+
+            var found = await RequireAsync(settings.RepositoryName, image.ImageDigest, justPushed, progress, cancellation);
+            results.Add(parts.Count == 1 ? found : $"{part.Platform}: {found}");
+        }
+
+        return string.Join("; ", results);
     }
 
     private string Judge(string repository, IReadOnlyList<(string Name, string Severity)> findings)
