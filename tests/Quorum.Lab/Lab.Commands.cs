@@ -61,6 +61,7 @@ internal sealed partial class Lab
     private readonly StringBuilder _printed = new();
     private LabRun? _last;
     private Func<RunReport>? _report;
+    private RunResults _results = new();
 
     /// <summary>Of the last command that named one.</summary>
     public string Profile { get; private set; } = DefaultProfile;
@@ -72,6 +73,16 @@ internal sealed partial class Lab
 
     /// <summary>Returns the report of the last command. Ask before the checkout changes, because it names the commit.</summary>
     public RunReport LastReport() => _report?.Invoke() ?? throw new InvalidOperationException("No command has run.");
+
+    /// <summary>Returns what the last command would hand to the later jobs of a workflow.</summary>
+    public string LastStepOutputs()
+    {
+        var file = At(".nuke/temp/step-outputs");
+        var variables = new Dictionary<string, string> { ["GITHUB_ACTIONS"] = "true", ["GITHUB_OUTPUT"] = file };
+        File.WriteAllText(file, "");
+        new StepOutputs(new(variables.GetValueOrDefault, TextWriter.Null, new()), _results).Write(LastReport());
+        return File.ReadAllText(file);
+    }
 
     public void ForgetPrinted()
     {
@@ -167,6 +178,7 @@ internal sealed partial class Lab
             RunSummary.WriteEnd(console, runner.Subject, [.. display.Outcomes, .. display.FailedViews], hasReport: false);
             var reporter = new RunReporter(runner.Context.Settings, runner.Results, runner.Subject);
             watch.Ended?.Invoke(runner.Results);
+            _results = runner.Results;
             _report = () => reporter.Report(display.Outcomes, display.Failure, Clock.Now);
         }
     }

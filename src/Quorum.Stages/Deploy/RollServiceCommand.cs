@@ -1,8 +1,6 @@
 using Quorum.Certificates;
-using Quorum.Clients.Aws;
 using Quorum.Cluster;
 using Quorum.Cluster.Deployments;
-using Quorum.Cluster.Slots;
 using Quorum.Declarations.Deploying;
 using Quorum.Deploy.Guards;
 using Quorum.Elasticsearch;

@@ -1,4 +1,3 @@
-using Quorum.Clients.Sharing;
 using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Provisioning;

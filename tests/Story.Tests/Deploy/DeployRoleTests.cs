@@ -228,6 +228,7 @@ public sealed class DeployRoleTests(DeployRoleTests.Run run) : IClassFixture<Dep
                 (context, cluster) => new VerifyCommand().RunOnAsync(context, cluster));
             await lab.OnClusterAsync((context, cluster) => new RotateSecretsCommand().RollOnAsync(context, cluster));
             await RefreshAsync(lab);
+            await lab.OnClusterAsync((_, cluster) => cluster.LogsAsync("es-a1", default));
             Calls = await RecordedAsync(lab);
             using (var aws = new AwsClients(lab.Settings))
             {
@@ -248,7 +249,7 @@ public sealed class DeployRoleTests(DeployRoleTests.Run run) : IClassFixture<Dep
 
         public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
-        /// <summary>A repository that somebody changed, a slot that cannot start, its log, and the cluster's end.</summary>
+        /// <summary>A repository that somebody changed, a slot that cannot start, and the cluster's end.</summary>
         private static async Task RareCallsAsync(Lab lab)
         {
             using var context = new StageContext(lab.Settings, lab.Clock);
@@ -261,7 +262,6 @@ public sealed class DeployRoleTests(DeployRoleTests.Run run) : IClassFixture<Dep
             lab.ConfigureRecovery("41mb");
             lab.BreakConfiguration();
             await Assert.ThrowsAsync<Quorum.Roll.RollEndedException>(() => lab.DeployAsync());
-            await lab.OnClusterAsync((_, cluster) => cluster.LogsAsync("es-a1", default));
             await new EcsClusterReader(context.Aws.Ecs, "quorum-test").NewestRevisionsAsync("quorum-test-es-a1", 2, default);
             await lab.SilenceAgentAsync("es-b1");
             await new DestroyCommand(null, Confirm: context.Settings.ClusterName).RunOnAsync(context);

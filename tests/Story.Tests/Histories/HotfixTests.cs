@@ -35,6 +35,19 @@ public sealed class HotfixTests : Story
 
         Assert.Equal(tasks, await Lab.TasksAsync());
         Assert.True((await Crew.InTheJobAsync($"Deploy --confirm {Lab.ClusterName}")).Succeeded, Lab.Printed);
+        Assert.DoesNotContain("held-back", Lab.LastStepOutputs());
+    }
+
+    [Fact]
+    public async Task Push_AfterAHotfixOfKibana_IsRefusedForItsFile()
+    {
+        await Crew.PushAsync(() => Lab.Set("Kibana", "true"));
+        await DeployAHotfixAsync(() => Lab.Copy.Write("images/kibana/kibana.yml", "elasticsearch.requestTimeout: 90000"));
+
+        var refused = await Crew.InTheJobAsync("Deploy");
+
+        Assert.False(refused.Succeeded, refused.Output);
+        Assert.Matches("(?s)a deployment would:.*(kibana.yml|requestTimeout)", refused.Output);
     }
 
     [Fact]
@@ -64,6 +77,7 @@ public sealed class HotfixTests : Story
         await Lab.PassAsync(TimeSpan.FromDays(100));
 
         Assert.False(refused.Succeeded);
+        Assert.Matches(@"(?m)^held-back(=|<<\S+\s+)true", Lab.LastStepOutputs());
         Assert.Contains("the nodes' certificates now last until", refused.Output);
         Assert.DoesNotContain("before it changed the cluster", refused.Output);
         Assert.Matches($"(?s){Queue}.*oncall|oncall.*{Queue}", (await Crew.InTheJobAsync("Deploy")).Output);

@@ -2,7 +2,6 @@ using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Roll;
 using Quorum.Rollout;
-using Quorum.Stack;
 
 namespace Quorum.Cluster.Records;
 

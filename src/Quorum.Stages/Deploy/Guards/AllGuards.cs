@@ -1,6 +1,5 @@
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
-using Quorum.Input.Settings;
 using Quorum.Rollout;
 
 using static Quorum.Deploy.Guards.Before;

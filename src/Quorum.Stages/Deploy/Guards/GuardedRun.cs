@@ -6,7 +6,6 @@ using Quorum.History;
 using Quorum.Images;
 using Quorum.Pipeline;
 using Quorum.Roll;
-using Quorum.Rollout;
 using Quorum.Running;
 using Quorum.Secrets;
 using Quorum.Settings;

@@ -2,7 +2,6 @@ using Amazon.Runtime;
 using Quorum.Foundation;
 using Quorum.Images;
 using Quorum.Registry;
-using Quorum.Settings;
 
 namespace Quorum.Deploy.Guards;
 

@@ -1,8 +1,6 @@
 using System.Collections.Immutable;
 using Quorum.Clients.Aws;
 using Quorum.Clients.Internet;
-using Quorum.Clients.Sharing;
-using Quorum.Cluster;
 using Quorum.Cluster.Records;
 using Quorum.Deploy.Planning;
 using Quorum.Foundation;
@@ -10,10 +8,7 @@ using Quorum.Images;
 using Quorum.Kibana;
 using Quorum.Pipeline;
 using Quorum.Roll;
-using Quorum.Rollout;
 using Quorum.Running;
-using Quorum.Secrets;
-using Quorum.Smoke;
 using Quorum.Status;
 using Quorum.Verification;
 

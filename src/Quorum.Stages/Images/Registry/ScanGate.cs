@@ -1,7 +1,6 @@
 using System.Text.Json;
 using Amazon.ECR;
 using Amazon.ECR.Model;
-using Quorum.Clients.Pricing;
 using Quorum.Foundation;
 using Quorum.Images;
 using Quorum.Pipeline;
