@@ -1,5 +1,4 @@
 using Quorum.Certificates;
-using Quorum.Clients.Aws;
 using Quorum.Cluster;
 using Quorum.Cluster.Slots;
 using Quorum.Declarations.Deploying;
@@ -10,8 +9,6 @@ using Quorum.Roll.Points;
 using Quorum.Rollout;
 using Quorum.Rollout.Reshaping;
 using Quorum.Secrets;
-using Quorum.Settings;
-using Quorum.Smoke;
 using Quorum.Snapshots;
 using Quorum.Stack;
 using Quorum.Status;
@@ -24,13 +21,7 @@ namespace Quorum.Roll;
 /// </summary>
 internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluster)
 {
-    private static readonly ProofOptions Proof = new() { GreenWithin = TimeSpan.FromSeconds(60), MayBeginYellow = true };
-
-    private readonly ProofSteps _steps = new(context.Clock);
-    private ClusterStatus? _before;
-    private WriterProof? _proof;
-    private string? _whyUnproven;
-    private string _withoutBalancer = "";
+    private readonly RollProof _proof = new(context, cluster);
 
     /// <summary>A later <c>Rollback</c> takes back what this roll changes.</summary>
     public bool IsOfADeployment { get; init; }
@@ -44,7 +35,7 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
         string stage, Goal goal, Policy policy, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
         await RequireOneVolumeAsync(goal, cancellation);
-        var history = new RollHistory(context.Clock, _steps.Watch(progress));
+        var history = new RollHistory(context.Clock, _proof.Steps.Watch(progress));
         var world = World(await cluster.ConnectorAsync(ClusterUse.Deploy, cancellation), history, progress);
         return await ProveAsync(stage, goal, history, RollAsync, progress, cancellation);
 
@@ -68,14 +59,14 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
     {
         var site = cluster.Site;
         var policy = RollPolicies.Behind(cluster.Infra, RollPolicies.For(context.Settings));
-        var history = new RollHistory(context.Clock, _steps.Watch(progress));
+        var history = new RollHistory(context.Clock, _proof.Steps.Watch(progress));
         var connect = await cluster.ConnectorAsync(ClusterUse.Deploy, cancellation);
 
         var elasticsearch = site.Elasticsearch(connect, shape);
         var whole = World(connect, history, progress) with { Elasticsearch = elasticsearch };
         var world = new ReshapeWorld(WorldFor, new ReshapeAdapter(elasticsearch, site.Ecs))
         {
-            BeforeFirstStep = cancelled => StartProofAsync(progress, cancelled),
+            BeforeFirstStep = cancelled => _proof.StartAsync(progress, cancelled),
             Decided = (decision, text) => history.Step(decision.Kind, shape.Goal.NamesOf(decision.Slots), text),
         };
         return await ProveAsync(stage, shape.Declared, history, DriveAsync, progress, cancellation);
@@ -122,7 +113,7 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
                 await ecs.FreshenAsync(cancelled);
 
                 var pull = new ImagePull(context.Aws.Ecs, context.Settings.EcsClusterName, context.Clock);
-                await Task.WhenAll(pull.RunAsync(next, progress, cancelled), StartProofAsync(progress, cancelled));
+                await Task.WhenAll(pull.RunAsync(next, progress, cancelled), _proof.StartAsync(progress, cancelled));
             },
             Instances = new SilentInstances(context).After(cluster.Spot.Before(site.Instances)),
         };
@@ -137,7 +128,6 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
         CancellationToken cancellation)
     {
         RollReport? report = null;
-        ProofResult? proved = null;
         try
         {
             // The roll decides only on what it has just observed.
@@ -146,7 +136,6 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
                 await cluster.InterruptedReplacement.FinishAsync(cancellation);
                 await drive();
             }
-
 
             var instances = new SlotsWithoutInstance(context, cluster.Infra);
             report = history.Report();
@@ -162,14 +151,8 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
             if (end == RollEnd.Halted) throw await HaltAsync(report, history, cancellation);
             if (end != RollEnd.Completed) throw new RollEndedException(report);
 
-            if (_proof is not null)
-            {
-                progress.Report(new("write proof", "reading every acknowledged document from every copy"));
-                proved = await _proof.FinishAsync(cancellation);
-                RequireHolds(proved);
-            }
-
-            var outcome = WithProof(history.Outcome(stage, goal, report), proved);
+            await _proof.FinishAsync(progress, cancellation);
+            var outcome = _proof.AddTo(history.Outcome(stage, goal, report));
             if (report.Touched.Count > 0 || history.Rolls[^1].Policy.TakesBack)
             {
                 foreach (var snapshots in await cluster.RepositoriesAsync(ClusterUse.Deploy, cancellation))
@@ -177,24 +160,19 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
             }
 
             // Without a master before, the nodes have started at once.
-            if (_before?.Master is null or "") outcome = await new SynonymReload(cluster).AddToAsync(outcome, cancellation);
+            if (_proof.Before?.Master is null or "") outcome = await new SynonymReload(cluster).AddToAsync(outcome, cancellation);
 
-            return new(outcome, new(report, _before, proved));
+            return new(outcome, new(report, _proof.Before, _proof.Result));
         }
         catch (StageException ended)
         {
-            if (_proof is not null && proved is null)
-            {
-                proved = await _proof.StopAsync();
-                progress.Report(new("write proof", $"seen until the roll ended: {proved.Seen}"));
-            }
-
-            ended.Evidence = new RolledCluster((ended as RollEndedException)?.Report ?? report, _before, proved);
+            await _proof.StopAsync(progress);
+            ended.Evidence = new RolledCluster((ended as RollEndedException)?.Report ?? report, _proof.Before, _proof.Result);
             throw;
         }
         finally
         {
-            if (_proof is not null) await _proof.DisposeAsync();
+            await _proof.CleanUpAsync();
         }
     }
 
@@ -234,97 +212,5 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
 
         // A slot fails on a damaged volume with any revision, so the roll has turned back for nothing.
         return new(report) { IsHeldBySlot = history.IsHeldBySlot || problem?.Name == SlotLinks.VolumeDamaged };
-    }
-
-    private static void RequireHolds(ProofResult proved)
-    {
-        if (proved.Proved) return;
-
-        throw new StageException(
-            $"The roll ended, but its write proof does not hold: {proved}",
-            $"the proof's indices are kept: compare their copies before you do anything else, then {Advice.Status}");
-    }
-
-    private StageOutcome WithProof(StageOutcome outcome, ProofResult? proved)
-    {
-        if (proved is not null)
-        {
-            var summary = $"{outcome.Summary}: {proved.Seen}{_withoutBalancer}; "
-                + $"{proved.Acknowledged} acknowledged writes meanwhile, none lost";
-            return outcome.With("Write proof", $"{proved}") with { Summary = summary };
-        }
-
-        if (_whyUnproven is null) return outcome;
-
-        var unproven = $"{outcome.Summary}; WITHOUT A WRITE PROOF: {_whyUnproven}";
-        return outcome.With("Write proof", $"none: {_whyUnproven}") with { Summary = unproven };
-    }
-
-    /// <summary>Starts the proof. If it is off or refused, the roll goes on, and its outcome says why.</summary>
-    /// <exception cref="TransientPortException">Trying again may help.</exception>
-    private async Task StartProofAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
-    {
-        if (_proof is not null) return;
-
-        _before = await cluster.Status.ReadOrNullAsync(cancellation);
-        if (!(context.Settings.WriteProof ?? context.Settings.WriteProbe))
-        {
-            _whyUnproven = WhyTurnedOff();
-            return;
-        }
-
-        var options = Proof with
-        {
-            Leaving = LeavingSlots.Names(cluster.Infra),
-            Outages = cluster.Connections.Outages,
-        };
-        try
-        {
-            _proof = await AwsFailures.Classify(
-                "write proof", () => StartWritersAsync(options, cancellation), cancellation);
-            _whyUnproven = null;
-        }
-        catch (ElasticsearchException passing) when (passing.IsTemporary)
-        {
-            throw new TransientPortException($"write proof: {passing.Message}", passing);
-        }
-        catch (Exception refused) when (refused is StageException or ElasticsearchException)
-        {
-            _whyUnproven = refused.Message;
-            progress.Report(new("write proof", "none", Detail: refused.Message));
-        }
-    }
-
-    private string WhyTurnedOff()
-    {
-        if (context.Settings.WriteProof is false) return "WriteProof is false";
-
-        var file = ParameterFile.For(context.Settings.Profile);
-        return $"WriteProbe is false; to get the proof, add \"WriteProof\": \"true\" to {file}";
-    }
-
-    private async Task<WriterProof> StartWritersAsync(ProofOptions options, CancellationToken cancellation)
-    {
-        var login = await cluster.LoginAsync(ClusterUse.Deploy, cancellation);
-        var nodes = await cluster.NodesAsync(cancellation);
-
-        // The proof gets its own route, so that it does not keep the roll's requests waiting.
-        var client = cluster.Connections.Client(login, nodes, ClusterConnections.Route.Own);
-        var endpoint = await EndpointAsync(cancellation);
-        return await WriterProof.StartAsync(client, options, context.Clock, cancellation, _steps, endpoint);
-    }
-
-    /// <summary>
-    /// Returns the proof's client of the load balancer. Returns null when there is no load balancer, or when it does
-    /// not answer even before the roll.
-    /// </summary>
-    private async Task<ElasticsearchClient?> EndpointAsync(CancellationToken cancellation)
-    {
-        var endpoint = await cluster.EndpointClientAsync(cancellation);
-        if (endpoint is null) return null;
-
-        var why = await endpoint.WhyAwayAsync(cancellation);
-        _withoutBalancer = why is null ? "" : $", nothing sent through the load balancer: {why}";
-        return why is null ? endpoint : null;
     }
 }

@@ -1,0 +1,143 @@
+using Quorum.Clients.Aws;
+using Quorum.Cluster;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Pipeline;
+using Quorum.Rollout;
+using Quorum.Secrets;
+using Quorum.Settings;
+using Quorum.Smoke;
+using Quorum.Status;
+
+namespace Quorum.Roll;
+
+/// <summary>Starts and ends the write proof of one roll, or knows why the roll has none.</summary>
+internal sealed class RollProof(StageContext context, ProvisionedCluster cluster)
+{
+    private static readonly ProofOptions Options = new() { GreenWithin = TimeSpan.FromSeconds(60), MayBeginYellow = true };
+
+    private WriterProof? _proof;
+    private string? _whyUnproven;
+    private string _withoutBalancer = "";
+
+    public ProofSteps Steps { get; } = new(context.Clock);
+
+    /// <summary>The cluster before its first restart.</summary>
+    public ClusterStatus? Before { get; private set; }
+
+    /// <summary>It is null until a proof has ended.</summary>
+    public ProofResult? Result { get; private set; }
+
+    /// <summary>Starts the proof. If it is off or refused, the roll continues, and its outcome says why.</summary>
+    /// <exception cref="TransientPortException">Trying again may help.</exception>
+    public async Task StartAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
+    {
+        if (_proof is not null) return;
+
+        Before = await cluster.Status.ReadOrNullAsync(cancellation);
+        if (!(context.Settings.WriteProof ?? context.Settings.WriteProbe))
+        {
+            _whyUnproven = WhyTurnedOff();
+            return;
+        }
+
+        var options = Options with
+        {
+            Leaving = LeavingSlots.Names(cluster.Infra),
+            Outages = cluster.Connections.Outages,
+        };
+        try
+        {
+            _proof = await AwsFailures.Classify(
+                "write proof", () => StartWritersAsync(options, cancellation), cancellation);
+            _whyUnproven = null;
+        }
+        catch (ElasticsearchException passing) when (passing.IsTemporary)
+        {
+            throw new TransientPortException($"write proof: {passing.Message}", passing);
+        }
+        catch (Exception refused) when (refused is StageException or ElasticsearchException)
+        {
+            _whyUnproven = refused.Message;
+            progress.Report(new("write proof", "none", Detail: refused.Message));
+        }
+    }
+
+    /// <exception cref="StageException">The proof does not hold.</exception>
+    public async Task FinishAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
+    {
+        if (_proof is null) return;
+
+        progress.Report(new("write proof", "reading every acknowledged document from every copy"));
+        Result = await _proof.FinishAsync(cancellation);
+        RequireHolds(Result);
+    }
+
+    /// <summary>Reports what the clients saw of a roll that has failed.</summary>
+    public async Task StopAsync(IProgress<StageProgress> progress)
+    {
+        if (_proof is null || Result is not null) return;
+
+        Result = await _proof.StopAsync();
+        progress.Report(new("write proof", $"seen until the roll ended: {Result.Seen}"));
+    }
+
+    public ValueTask CleanUpAsync() => _proof?.DisposeAsync() ?? ValueTask.CompletedTask;
+
+    public StageOutcome AddTo(StageOutcome outcome)
+    {
+        if (Result is { } proved)
+        {
+            var summary = $"{outcome.Summary}: {proved.Seen}{_withoutBalancer}; "
+                + $"{proved.Acknowledged} acknowledged writes meanwhile, none lost";
+            return outcome.With("Write proof", $"{proved}") with { Summary = summary };
+        }
+
+        if (_whyUnproven is null) return outcome;
+
+        var unproven = $"{outcome.Summary}; WITHOUT A WRITE PROOF: {_whyUnproven}";
+        return outcome.With("Write proof", $"none: {_whyUnproven}") with { Summary = unproven };
+    }
+
+    private static void RequireHolds(ProofResult proved)
+    {
+        if (proved.Proved) return;
+
+        throw new StageException(
+            $"The roll ended, but its write proof does not hold: {proved}",
+            $"the proof's indices are kept: compare their copies before you do anything else, then {Advice.Status}");
+    }
+
+    private string WhyTurnedOff()
+    {
+        if (context.Settings.WriteProof is false) return "WriteProof is false";
+
+        var file = ParameterFile.For(context.Settings.Profile);
+        return $"WriteProbe is false; to get the proof, add \"WriteProof\": \"true\" to {file}";
+    }
+
+    private async Task<WriterProof> StartWritersAsync(ProofOptions options, CancellationToken cancellation)
+    {
+        var login = await cluster.LoginAsync(ClusterUse.Deploy, cancellation);
+        var nodes = await cluster.NodesAsync(cancellation);
+
+        // The proof gets its own route, so that it does not keep the roll's requests waiting.
+        var client = cluster.Connections.Client(login, nodes, ClusterConnections.Route.Own);
+        var endpoint = await EndpointAsync(cancellation);
+        return await WriterProof.StartAsync(client, options, context.Clock, cancellation, Steps, endpoint);
+    }
+
+    /// <summary>
+    /// Returns the proof's client of the load balancer. Returns null when there is no load balancer, or when it does
+    /// not answer even before the roll.
+    /// </summary>
+    private async Task<ElasticsearchClient?> EndpointAsync(CancellationToken cancellation)
+    {
+        var endpoint = await cluster.EndpointClientAsync(cancellation);
+        if (endpoint is null) return null;
+
+        var why = await endpoint.WhyAwayAsync(cancellation);
+        _withoutBalancer = why is null ? "" : $", nothing sent through the load balancer: {why}";
+        return why is null ? endpoint : null;
+    }
+}
