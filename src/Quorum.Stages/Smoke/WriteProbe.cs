@@ -53,7 +53,7 @@ public sealed class WriteProbe(ElasticsearchClient client, IClock clock)
             .ToDictionary(n => $"doc-{n}", n => new JsonObject { ["probe"] = index, ["n"] = n }.ToJsonString(), StringComparer.Ordinal);
         // What does not depend on an answer goes at once: through the bastion each turn takes a second or two.
         var placing = EveryCopy.CopiesAsync(client, index, cancellation);
-        var (items, placed) = (await client.BulkCreateAsync(index, written, refresh: true, cancellation), await placing);
+        var (items, placed) = (await WriteAsync(index, written, cancellation), await placing);
         foreach (var (id, refusal) in items)
             if (refusal is not null)
                 return Finding.Fail($"write of {id} refused: {refusal}");
@@ -78,6 +78,24 @@ public sealed class WriteProbe(ElasticsearchClient client, IClock clock)
         return Finding.Pass(
             $"{Documents} documents written, read and searched on {copies.Count} copies "
                 + $"({string.Join(", ", copies.Select(copy => copy.NodeName))}), one deleted");
+    }
+
+    private async Task<IReadOnlyList<(string Id, string? Refusal)>> WriteAsync(
+        string index, Dictionary<string, string> documents, CancellationToken cancellation)
+    {
+        try
+        {
+            return await client.BulkCreateAsync(index, documents, refresh: true, cancellation);
+        }
+        catch (ElasticsearchException lost) when (lost.Type == ElasticsearchException.TypeNoAnswer)
+        {
+            // Only this probe writes to the index, so a conflict means that the first request created the document.
+            var items = await client.BulkCreateAsync(index, documents, cancellation);
+            await client.RefreshAsync(index, cancellation);
+            return [.. items.Select(item => IsConflict(item.Refusal) ? item with { Refusal = null } : item)];
+        }
+
+        static bool IsConflict(string? refusal) => refusal?.StartsWith("409 ", StringComparison.Ordinal) == true;
     }
 
     private async Task RemoveAbandonedAsync(CancellationToken cancellation)

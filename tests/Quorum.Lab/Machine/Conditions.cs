@@ -44,6 +44,9 @@ internal sealed class Conditions(VirtualClock clock)
     /// <summary>Chooses the calls, such as <c>GET /_nodes</c>, that take effect but whose answer never arrives.</summary>
     public Predicate<string>? LosesAnswer { get; set; }
 
+    /// <summary>Like <see cref="LosesAnswer"/>, but it is asked only about the writes to Elasticsearch.</summary>
+    public Func<string, Write, bool>? LosesAnswerToWrite { get; set; }
+
     /// <summary>How many calls AWS has refused for their rate.</summary>
     public int Throttled { get; private set; }
 
@@ -89,12 +92,14 @@ internal sealed class Conditions(VirtualClock clock)
     {
         if (!IsOfACommand) return;
 
-        if (LosesAnswer?.Invoke($"{request.Method} {request.RequestUri!.AbsolutePath}") == true)
+        var call = $"{request.Method} {request.RequestUri!.AbsolutePath}";
+        var isToANode = request.RequestUri.Port == TaskDefinitionSpec.HttpPort;
+        var isLostWrite = isToANode && LosesAnswerToWrite is { } loses && Write.Of(request, body) is { } write && loses(call, write);
+        if (isLostWrite || LosesAnswer?.Invoke(call) == true)
             throw new HttpRequestException(HttpRequestError.ResponseEnded, "Connection reset");
 
-        var isToANode = request.RequestUri!.Port == TaskDefinitionSpec.HttpPort;
         var read = answer.Content.Headers.ContentLength ?? 0;
-        Exchanges?.Add(new(OperationOf(request, body) ?? $"{request.Method} {request.RequestUri.AbsolutePath}", body.Length, read)
+        Exchanges?.Add(new(OperationOf(request, body) ?? call, body.Length, read)
         {
             Node = isToANode ? request.RequestUri.Host : null,
             Question = Write.Of(request, body) is null ? request.RequestUri.Query + Encoding.UTF8.GetString(body) : null,

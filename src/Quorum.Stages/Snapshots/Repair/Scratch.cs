@@ -41,7 +41,14 @@ internal sealed class Scratch(MendSite site, string index)
     /// <exception cref="StageException">The snapshot lacks other shards too.</exception>
     public async Task SnapshotAsync(string snapshot, string of, int missing, CancellationToken cancellation)
     {
-        await site.Client.CreateSnapshotAsync(MendSite.Repository, snapshot, of, cancellation);
+        try
+        {
+            await site.Client.CreateSnapshotAsync(MendSite.Repository, snapshot, of, cancellation);
+        }
+        catch (ElasticsearchException lost) when (lost.Type == ElasticsearchException.TypeNoAnswer)
+        {
+            // The watch below finds out whether the snapshot has started.
+        }
 
         var taken = await new SnapshotWatch(site.Client, site.Clock, site.Progress).EndOfAsync(MendSite.Repository, snapshot, cancellation);
         if (taken is { State: "SUCCESS" or "PARTIAL" } && taken.FailedShards == missing) return;
