@@ -21,7 +21,7 @@ public sealed class LifecycleAction(ClusterModel model, EventQueue queue, IndexS
     /// <summary>Gathers a copy of each shard on one node. The source stays pinned until every copy of the target has started.</summary>
     public void Shrink(string nodeId) => Run("shrink", ShrinkSteps(nodeId).GetEnumerator());
 
-    /// <summary>The target gets its replicas only when it is complete.</summary>
+    /// <summary>The target gets its replicas only when it is complete. ILM deletes the source without waiting for them.</summary>
     public void Downsample(TimeSpan duration) => Run("downsample", DownsampleSteps(duration).GetEnumerator());
 
     /// <summary>From 9.2, a clone without replicas is merged for a searchable snapshot. The snapshot and its mount are left out.</summary>
@@ -33,7 +33,7 @@ public sealed class LifecycleAction(ClusterModel model, EventQueue queue, IndexS
         while (!source.Shards.All(IsGathered)) yield return "check-shrink-allocation";
 
         // The first recovery links the source's files, so it happens on their node.
-        var target = Create("shrink-x7k2", source.Replicas, new() { [Pin] = source.Settings[Pin] });
+        var target = Create("shrink-x7k2", shards: 1, source.Replicas, new() { [Pin] = source.Settings[Pin] });
         while (!target.Shards[0].Primary.Active) yield return "shrunk-shards-allocated";
 
         Set(target, Pin, null);
@@ -47,17 +47,20 @@ public sealed class LifecycleAction(ClusterModel model, EventQueue queue, IndexS
 
     private IEnumerable<string> DownsampleSteps(TimeSpan duration)
     {
-        var target = Create("downsample-1h", replicas: 0);
+        var target = Create("downsample-1h", source.Shards.Length, replicas: 0);
         var end = queue.Now + duration;
-        while (queue.Now < end || !target.Shards[0].Primary.Active) yield return "rollup";
+        while (queue.Now < end || !HasItsPrimaries(target)) yield return "rollup";
 
         Set(target, "index.number_of_replicas", $"{source.Replicas}");
+        do yield return "wait-for-index-color";
+        while (!HasItsPrimaries(target));
+
         model.DeleteIndex(Master, source.Name);
     }
 
     private IEnumerable<string> MergeSteps(TimeSpan duration)
     {
-        var clone = Create("fm-clone-x7k2", replicas: 0);
+        var clone = Create("fm-clone-x7k2", source.Shards.Length, replicas: 0);
         var end = queue.Now + duration;
         while (queue.Now < end) yield return "forcemerge";
 
@@ -76,8 +79,10 @@ public sealed class LifecycleAction(ClusterModel model, EventQueue queue, IndexS
         if (!IsDone) queue.After(PollInterval, () => Run(action, steps));
     }
 
-    private IndexState Create(string prefix, int replicas, Dictionary<string, string>? settings = null) =>
-        model.CreateIndex(Master, $"{prefix}-{source.Name}", shards: 1, replicas, settings, TargetBytes)!;
+    private static bool HasItsPrimaries(IndexState index) => index.Shards.All(shard => shard.Primary.Active);
+
+    private IndexState Create(string prefix, int shards, int replicas, Dictionary<string, string>? settings = null) =>
+        model.CreateIndex(Master, $"{prefix}-{source.Name}", shards, replicas, settings, TargetBytes / shards)!;
 
     private void Set(IndexState index, string setting, string? value) =>
         model.PutIndexSettings(Master, index, new Dictionary<string, string?> { [setting] = value });

@@ -59,12 +59,18 @@ internal static class CopyRules
         return passing;
     }
 
-    private static Obstacle BeingBuilt(RollView view, ShardView shard) => new(
-        $"Elasticsearch is still building {shard.Index}, whose only copy of shard {shard.Number} is on {view.Goal.Names(shard.Placed)}",
-        $$"""wait for it, or give it a replica: PUT /{{shard.Index}}/_settings {"index.number_of_replicas":1}; then run again""")
+    private static Obstacle BeingBuilt(RollView view, ShardView shard)
     {
-        IsPassing = true,
-    };
+        var text = $"Elasticsearch is still building {shard.Index}, "
+            + $"whose only copy of shard {shard.Number} is on {view.Goal.Names(shard.Placed)}";
+        var fix = $$"""give it a replica: PUT /{{shard.Index}}/_settings {"index.number_of_replicas":1}""";
+
+        // Advice is otherwise shown only after the wait, and a rollback is urgent.
+        var isRollback = view.Policy.TakesBack || view.Record.Direction == RollDirection.Back;
+        if (isRollback) text += $"; to continue sooner, {fix}";
+
+        return new(text, $"wait for it, or {fix}; then run again") { IsPassing = true };
+    }
 
     /// <summary>An index that demands more active copies than are left refuses writes until the set is back.</summary>
     public static Obstacle? WaitForActiveShards(RollView view, SlotSet set)

@@ -19,6 +19,7 @@ internal static class PlacementRules
 
     private const string Prefix = "routing.allocation.";
     private const string Limit = Prefix + "total_shards_per_node";
+    private const string ShrinkPin = Prefix + "require._id";
     private const string TierPreference = "index." + Prefix + "include._tier_preference";
 
     /// <summary>It looks at every slot that is still to restart, so that a roll halts before its first stop.</summary>
@@ -40,8 +41,10 @@ internal static class PlacementRules
     /// <summary>Returns true when the index's tier and filters admit the slot.</summary>
     public static bool MayHold(RollView view, ShardView shard, int slot) => InTier(view, shard).Contains(slot) && Admits(view, shard, slot);
 
-    public static string HowToFree(CrampedIndex cramped) =>
-        $"when no shrink needs the setting any more, change it or take it back: {cramped.Cure}";
+    public static string HowToFree(CrampedIndex cramped) => cramped.Cure.Contains(ShrinkPin, StringComparison.Ordinal)
+        ? $"GET /{cramped.Index}/_ilm/explain shows whether a shrink has set this; if that has failed, note the value, and "
+            + $"set it again before you retry the shrink. Unless a shrink is running, remove it: {cramped.Cure}"
+        : $"when no shrink needs the setting any more, change it or take it back: {cramped.Cure}";
 
     /// <summary>Finds an index that would lack copies for good after a restart of these slots.</summary>
     public static CrampedIndex? Find(RollView view, SlotSet restarting) =>

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Quorum.LocalCloud.Elasticsearch;
 using Quorum.Models.Elasticsearch;
 
@@ -55,6 +56,50 @@ public sealed class LifecycleStepTests : Story
 
         Assert.Contains($"is still building {kind}-", run.Output);
         Assert.Contains("never red", run.Output);
+    }
+
+    /// <summary>The other copies could not return after a restart, so the stop of the pinned node would turn the index red.</summary>
+    [Theory]
+    [InlineData("Restart")]
+    [InlineData("Rollback")]
+    public async Task Roll_WhileAFailedShrinkPinsItsIndex_SaysHowToRemoveThePinAndSetItAgain(string command)
+    {
+        Lab.ConfigureRecovery("62mb");
+        await Lab.MustAsync(Deploy);
+        var index = await CreateAsync();
+        var node = Model.Cluster!.Nodes[0].Id;
+        await Lab.SendAsync("PUT", "/aged/_settings", $$"""{"{{LifecycleAction.Pin}}":"{{node}}"}""");
+        index.LifecycleStep = ("shrink", "ERROR");
+
+        var halted = await Lab.RunAsync(command);
+        await SendPrintedRequestAsync(halted);
+        var resumed = await Lab.MustAsync(command);
+
+        Assert.Contains($"{LifecycleAction.Pin}={node}", halted.Output);
+        Assert.Contains("set it again before you retry", halted.Output);
+        Assert.Contains("never red", resumed.Output);
+    }
+
+    [Fact]
+    public async Task Rollback_DuringALongDownsample_SaysAtOnceHowToEndItsWait()
+    {
+        Lab.ConfigureRecovery("62mb");
+        await Lab.MustAsync(Deploy);
+        var action = new LifecycleAction(Model, Lab.World.Queue, await CreateAsync());
+        Lab.World.Do(() => action.Downsample(TimeSpan.FromDays(1)));
+
+        await SendPrintedRequestAsync(await Lab.RunAsync("Rollback", interruptAt: "is still building"));
+        var resumed = await Lab.MustAsync("Rollback");
+
+        Assert.Contains("never red", resumed.Output);
+        Assert.False(action.IsDone);
+    }
+
+    private async Task SendPrintedRequestAsync(LabRun run)
+    {
+        var request = Regex.Match(run.Output, @"PUT (/\S+/_settings) (\{.*?\})");
+        Assert.True(request.Success, run.Output);
+        await Lab.SendAsync("PUT", request.Groups[1].Value, request.Groups[2].Value);
     }
 
     private async Task<IndexState> CreateAsync(int replicas = 1)
