@@ -8,24 +8,32 @@ internal sealed partial class WorldChecks
 {
     private readonly Dictionary<LockOwner, TimeSpan> _polledAt = [];
 
-    /// <summary>By slot: the time of the poll on which the roll has stopped it.</summary>
-    private readonly Dictionary<int, TimeSpan> _checkedAt = [];
-
-    /// <summary>By slot: the shards without replicas that a person let it take away. ILM may add a replica before its exit.</summary>
-    private readonly Dictionary<int, HashSet<ShardGroup>> _acceptedAway = [];
+    /// <summary>The last stop of each node, by the node's id.</summary>
+    private readonly Dictionary<string, CheckedStop> _checkedStops = [];
 
     /// <param name="lag">How old the answer may be.</param>
     public void Polled(LockOwner owner, TimeSpan lag) => _polledAt[owner] = _world.Queue.Now - lag;
 
     /// <summary>A roll that stops on an old poll gets no longer excuse for that.</summary>
-    private void NoteCheck(int slot, LockOwner owner, ClusterState state)
+    private void NoteCheck(int slot, ElasticsearchNode node, LockOwner owner, ClusterState state)
     {
-        _acceptedAway[slot] = [.. Groups(state).Where(IsExempt)];
-        _checkedAt[slot] = _polledAt.TryGetValue(owner, out var at) && !IsLong(at) ? at : _world.Queue.Now;
+        var checkedAt = _polledAt.TryGetValue(owner, out var at) && !IsLong(at) ? at : _world.Queue.Now;
+        _checkedStops[node.Id] = new(slot, checkedAt, [.. Groups(state).Where(IsExempt)]);
     }
 
-    private bool IsNewerThanTheCheck(ShardGroup group, int slot) => group.Index.CreatedAt >= _checkedAt[slot];
+    private bool IsNewerThanTheCheck(ShardGroup group, string nodeId) => group.Index.CreatedAt >= _checkedStops[nodeId].CheckedAt;
 
-    private bool IsUnprotectedInAStop(ShardGroup group) => _checkedAt.Keys.Any(slot =>
-        _stoppedByUs[slot] is not null && (IsNewerThanTheCheck(group, slot) || _acceptedAway[slot].Contains(group)));
+    /// <summary>Only the stop of the node that had the shard's last copy counts, so the index existed before that node's exit.</summary>
+    private bool IsUnprotectedInAStop(ShardGroup group)
+    {
+        if (group.Primary.LastNodeId is not { } holder || !_checkedStops.TryGetValue(holder, out var stop)) return false;
+        if (_stoppedByUs[stop.Slot] is null) return false;
+
+        // ILM may add a replica during the stop. The consent ends once that replica has started.
+        var isAccepted = stop.WithoutReplicas.Contains(group) && group.InSync.Count == 1;
+        return isAccepted || IsNewerThanTheCheck(group, holder);
+    }
+
+    /// <param name="WithoutReplicas">The shards that a person has allowed to be unavailable.</param>
+    private sealed record CheckedStop(int Slot, TimeSpan CheckedAt, HashSet<ShardGroup> WithoutReplicas);
 }

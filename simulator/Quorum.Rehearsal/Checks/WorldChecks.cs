@@ -120,7 +120,7 @@ internal sealed partial class WorldChecks
         // Somebody else stops it already.
         if (!service.Tasks.Any(task => task is { Live: true, LastStatus: EcsTaskStatus.Running })) return;
         Stops++;
-        NoteCheck(slot, owner, state);
+        NoteCheck(slot, node, owner, state);
         if (_world.Scenario.Reshaping is not null) GivingUp(slot, node, state, owner);
         if (_leaving.Contains(slot)) return;
         // One that came back a moment ago may not have been seen yet.
@@ -242,7 +242,7 @@ internal sealed partial class WorldChecks
         var mustBeWhole = isFirstOfASet && !_world.Scenario.IsVersionChange && !_world.Nodes.IsBesideItsVolume(slot) && !MayCure(node);
         foreach (var group in Groups(state))
         {
-            if (IsNewerThanTheCheck(group, slot)) continue;
+            if (IsNewerThanTheCheck(group, node.Id)) continue;
             if (mustBeWhole && group.ActiveCopies < group.Copies.Count)
                 Fail("recovered-first", $"{name} is stopped while {group} has {group.ActiveCopies} of {group.Copies.Count} copies");
             var active = group.Copies.Where(copy => copy.Active).ToList();

@@ -15,8 +15,6 @@ internal sealed class Rollovers(SimWorld world, bool hasLifecycle)
     private IndexState? _written;
     private int _generation;
 
-    public static bool IsOfTheStream(IndexState index) => index.Name.StartsWith(Prefix, StringComparison.Ordinal);
-
     public void RollOver()
     {
         if (world.Search.Cluster is not { Master: { } master } state || _action is { IsDone: false }) return;

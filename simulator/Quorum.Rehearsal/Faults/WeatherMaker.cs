@@ -57,9 +57,6 @@ internal sealed class WeatherMaker(SimWorld world, Weather weather)
         {
             var shard = OneOf(OneOf(state.Indices).Shards);
 
-            // The stream's shards are empty. They would move between two polls, and no roll can keep that away from a stopping node.
-            if (Rollovers.IsOfTheStream(shard.Index)) continue;
-
             // Each move of a primary starts its replicas' recoveries again. If it went on moving, those would never end.
             if (shard.Copies.Exists(each => each.State is CopyState.Initializing or CopyState.Relocating)) continue;
 
