@@ -85,6 +85,23 @@ public sealed class WeatherTests
     }
 
     [Fact]
+    public void Wait_WhileTheClusterStateStays_PollsEveryTenSeconds()
+    {
+        const int seconds = 6000;
+        var roll = new ModelRoll(ModelRoll.Cluster(perZone: 1));
+        roll.World.StartSnapshot(TimeSpan.FromSeconds(seconds));
+        var polls = 0;
+
+        roll.Run(roll.World.Goal(2), hooks: Sees(seen =>
+        {
+            polls += seen.SnapshotsInFlight;
+            return seen;
+        }));
+
+        Assert.InRange(polls, seconds / 15, seconds / 7);
+    }
+
+    [Fact]
     public void Wait_ThatCannotEnd_IsNotKeptAliveByNewMoves()
     {
         var roll = new ModelRoll(ModelRoll.Cluster(perZone: 2) with { Weather = new(Moves: 2, 0, 0, SlowestBytesPerSecond: 1 << 18) });
@@ -124,7 +141,8 @@ public sealed class WeatherTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void Rollover_OntoAStoppingNodeThatSendsTwoLongMoves_GetsItsReplicaBeforeTheExit(bool cancels)
+    [InlineData(true, "POST reroute cancel [large][0]")]
+    public void Rollover_OntoAStoppingNodeThatSendsTwoLongMoves_GetsItsReplicaBeforeTheExit(bool cancels, string? refused = null)
     {
         const string only = "index.routing.allocation.require._name", canary = "es-a1";
         var roll = new ModelRoll(ModelRoll.Cluster(perZone: 1));
@@ -138,10 +156,12 @@ public sealed class WeatherTests
 
         var goal = new Goal("rehearsal", [roll.World.Goal(2).Slots[0], .. roll.World.Goal(1).Slots[1..]]);
         var rollsOver = new OnDecision(decision => _ = decision.Kind == DecisionKind.Stop ? Create("new", shards: 1, bytes: 0) : null);
-        roll.Run(goal, hooks: (cancels ? Hooks.None : SeesNoBytes) with { Events = rollsOver });
+        roll.Run(goal, hooks: (cancels ? Hooks.None : SeesNoBytes) with { Events = rollsOver, Passes = Passes });
 
         Assert.Equal(!cancels, roll.Lines.Any(line => line.Contains("has no started copy", StringComparison.Ordinal)));
         roll.AssertClean();
+
+        bool Passes(string call) => call == refused ? throw new RefusedPortException("the move has ended") : true;
 
         Models.Elasticsearch.IndexState Create(string name, int shards, long bytes)
         {

@@ -71,7 +71,7 @@ public sealed class IndexState
     public const string MostPerNodeSetting = "index.routing.allocation.total_shards_per_node";
 
     internal NodeFilters Filters { get; set; } = NodeFilters.None;
-    internal ReplicaRange? AutoExpand { get; set; }
+    public ReplicaRange? AutoExpand { get; internal set; }
     public int? MostPerNode { get; internal set; }
     internal AllocationEnable? Enable { get; set; }
 

@@ -129,6 +129,9 @@ internal sealed class SimElasticsearch(WatchedWorld watched, SimRunner runner, S
         runner.Hooks.OwnWord(await runner.CallAsync(CallKind.Search, "", () =>
             _search.Node(goal.Slots[slot].Name) is { } node && Answers(node) && _search.HasMaster(node) ? node.Cluster!.Uuid : null));
 
+    public ValueTask<bool> IsUnchangedAsync(CancellationToken cancellation) => runner.CallAsync(CallKind.Search, "", () =>
+        !watched.Trouble.Strikes(FaultKind.ClusterUnreadable, certain: true) && Via()?.Cluster is { } state && _reader.IsUnchanged(state));
+
     public ValueTask PutRestartRecordAsync(string nodeId, string reason, TimeSpan allocationDelay, CancellationToken cancellation) =>
         Write($"PUT shutdown {nodeId}", via =>
         {

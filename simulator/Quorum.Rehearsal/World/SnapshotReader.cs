@@ -18,14 +18,17 @@ namespace Quorum.Rehearsal.World;
 /// </summary>
 internal sealed class SnapshotReader(ClusterModel search, string[] slots, DateTimeOffset epoch)
 {
+    private const string BackupRepository = "quorum-backup";
+
     private readonly Dictionary<string, int> _slotOfName = slots.Index().ToDictionary(slot => slot.Item, slot => slot.Index);
     private readonly Dictionary<string, int> _slotOfId = new(StringComparer.Ordinal);
     private readonly Dictionary<string, AllocationFilter?> _filters = [];
     private ClusterSnapshot? _seen;
+    private (long Published, int Unsaved) _version;
     private (long Revision, int Disks, int Pending, int Unsaved) _seenAt;
 
     /// <summary>The real adapter reads the sizes of shards only for a reshaping.</summary>
-    private bool ReadsSizes { get; init; }
+    public bool ReadsSizes { get; init; }
 
     public static SnapshotReader Of(SimWorld world) =>
         new(world.Search, [.. world.Scenario.Slots.Select(slot => slot.Name)], world.At(TimeSpan.Zero))
@@ -36,12 +39,15 @@ internal sealed class SnapshotReader(ClusterModel search, string[] slots, DateTi
     /// <param name="diskRevision">It changes whenever a fault fills or empties a disk.</param>
     public ClusterSnapshot Read(ClusterState state, int diskRevision, DateTimeOffset at)
     {
-        // A shard's snapshot ends without a change of the model's revision.
-        var now = (search.Revision, diskRevision, state.PendingTasks, state.ShardSnapshots.Count == 0 ? 0 : search.Unsaved(state).Count());
+        _version = VersionOf(state);
+        var now = (search.Revision, diskRevision, state.PendingTasks, _version.Unsaved);
         if (_seen is { } seen && _seenAt == now) return seen with { At = at };
         _seenAt = now;
         return _seen = Read(state, state.Nodes, at);
     }
+
+    /// <summary>Returns true when the cluster state is that of the last read.</summary>
+    public bool IsUnchanged(ClusterState state) => _version == VersionOf(state);
 
     /// <param name="listed">The answer to the request for the nodes, which may come from another node than the rest.</param>
     public ClusterSnapshot Read(ClusterState state, IReadOnlyList<ElasticsearchNode> listed, DateTimeOffset at)
@@ -75,7 +81,8 @@ internal sealed class SnapshotReader(ClusterModel search, string[] slots, DateTi
             else if (slot >= 0) voters |= SlotSet.Of(slot);
             else foreignVoters++;
         }
-        var unsaved = Unsaved(state);
+        var backups = state.Repositories.GetValueOrDefault(BackupRepository)?.Snapshots.FindAll(each => each.EndedAt is null) ?? [];
+        var unsaved = Unsaved(state, except: []);
         var health = search.Health(state);
         return new ClusterSnapshot
         {
@@ -105,7 +112,8 @@ internal sealed class SnapshotReader(ClusterModel search, string[] slots, DateTi
             StuckSettings = Settings(state),
             SnapshotsInFlight = state.Repositories.Values.Sum(each => each.Snapshots.Count(snapshot => snapshot.EndedAt is null)),
             Unsaved = unsaved,
-            UnsavedWithoutBackups = unsaved,
+            Backups = [.. backups.Where(backup => !HasFailures(state, backup)).Select(backup => backup.Name)],
+            UnsavedWithoutBackups = backups is [] ? unsaved : Unsaved(state, except: backups),
             Shrinking = [.. state.Indices.Where(IsShrinking).Select(index => index.Name)],
         };
     }
@@ -125,9 +133,19 @@ internal sealed class SnapshotReader(ClusterModel search, string[] slots, DateTi
         static WorkDone Of(ShardGroup shard, double share) => new((long)(shard.Bytes * share), shard.Bytes);
     }
 
-    private IReadOnlySet<(string, int)> Unsaved(ClusterState state) => state.ShardSnapshots.Count == 0
+    /// <summary>Elasticsearch publishes a state when a shard's snapshot ends, but the model does not.</summary>
+    private (long Published, int Unsaved) VersionOf(ClusterState state) =>
+        (state.Version, state.ShardSnapshots.Count == 0 ? 0 : search.Unsaved(state).Count());
+
+    private IReadOnlySet<(string, int)> Unsaved(ClusterState state, List<Snapshot> except) => state.ShardSnapshots.Count == 0
         ? ImmutableHashSet<(string, int)>.Empty
-        : search.Unsaved(state).Select(each => (each.Shard.Index.Name, each.Shard.Number)).ToHashSet();
+        : search.Unsaved(state)
+            .Where(each => !except.Contains(each.Snapshot))
+            .Select(each => (each.Shard.Index.Name, each.Shard.Number))
+            .ToHashSet();
+
+    private static bool HasFailures(ClusterState state, Snapshot snapshot) =>
+        state.ShardSnapshots.Exists(each => each.Snapshot == snapshot && each.HasFailed);
 
     private ImmutableArray<ShardView> Shards(ClusterState state) =>
     [
@@ -138,7 +156,8 @@ internal sealed class SnapshotReader(ClusterModel search, string[] slots, DateTi
            let wait = index.WaitForActiveShards == IndexState.AllShards ? shard.Copies.Count : index.WaitForActiveShards
            select new ShardView(index.Name, shard.Number, [.. shard.Copies.Select(copy => View(shard, copy))], wait)
            {
-               Bytes = ReadsSizes ? shard.Bytes : 0,
+               Bytes = ReadsSizes && shard.ActiveCopies > 0 ? shard.Bytes : 0,
+               LeastCopies = ReadsSizes ? index.AutoExpand?.Least + 1 : null,
                MostPerNode = index.MostPerNode,
                AwaitsItsData = shard.Primary is { Node: null, IsNew: false },
                Tiers = tiers,

@@ -61,6 +61,9 @@ public interface IElasticsearchPort
     /// </returns>
     ValueTask<IReadOnlyDictionary<string, WorkDone>> WorkDoneAsync(CancellationToken cancellation) =>
         new(new Dictionary<string, WorkDone>());
+
+    /// <summary>Returns true when the cluster state is still that of the last read, and false in any doubt. It costs one request.</summary>
+    internal ValueTask<bool> IsUnchangedAsync(CancellationToken cancellation) => new(false);
 }
 
 /// <summary>Where a roll keeps its lock, its record and the bootstrapped flag; same exceptions as <see cref="IEcsPort"/>.</summary>

@@ -25,24 +25,24 @@ internal sealed partial class RollActions
         Memory = Memory with { BytesLeft = await BytesLeftAsync(cancellation) };
     }
 
-    /// <summary>A move may have ended meanwhile, so a refusal does not halt the roll.</summary>
     private async ValueTask CancelMovesAsync(Observation observation)
     {
         // A cancel that came after its move's end would take a started replica away. So the bytes are read again.
         var view = new RollView(observation, Goal, policy);
         var left = view.Memory.BytesLeft is null ? [] : await BytesLeftAsync(CancellationToken.None);
-        try
+        foreach (var move in MovesDuringAStop.OfLastCopies(view).Union(MovesInTheWay.LongOnes(view, left)))
         {
-            foreach (var move in MovesDuringAStop.OfLastCopies(view).Union(MovesInTheWay.LongOnes(view, left)))
+            RequireFresh(observation);
+            try
             {
-                RequireFresh(observation);
                 var target = observation.Cluster.Nodes[move.Slot]!.Id;
                 await world.Elasticsearch.CancelArrivalAsync(move.Index, move.Shard, target, CancellationToken.None);
             }
-        }
-        catch (RefusedPortException refusal)
-        {
-            world.Events.Troubled(world.Clock.Now, refusal.Message);
+            catch (RefusedPortException refusal)
+            {
+                // This move may have ended meanwhile. The others are still in the way.
+                world.Events.Troubled(world.Clock.Now, refusal.Message);
+            }
         }
 
         Memory = Memory with { HasCancelled = true };

@@ -215,7 +215,20 @@ public sealed class RollDriver(RollWorld world, Policy policy)
     private async Task WaitAsync(Decision decision, CancellationToken cancellation)
     {
         await _actions.WatchWorkAsync(_last, decision, cancellation);
-        await world.Clock.Delay(PauseOf(decision), cancellation);
+
+        // A whole poll makes every node work. So it waits for a new cluster state, but no longer than the lock and ECS allow.
+        var pollBy = AwaitsANewState(decision) ? _last.At + policy.Poll.Watching : DateTimeOffset.MinValue;
+        do await world.Clock.Delay(PauseOf(decision), cancellation);
+        while (world.Clock.Now < pollBy && await world.Elasticsearch.IsUnchangedAsync(cancellation));
+    }
+
+    private bool AwaitsANewState(Decision wait)
+    {
+        var isLong = _last.At - _actions.Memory.WaitingSince > policy.Poll.Longest * 2;
+        var hasMovesToJudge = _actions.Memory.BytesLeft is not null;
+        if (!isLong || hasMovesToJudge || _last.Cluster is not { Unread: null, InFlightFetches: 0 }) return false;
+
+        return wait.For == WaitFor.Join ? !wait.Slots.IsWithin(_last.Cluster.Joined) : wait.Why is { AwaitsWork: true };
     }
 
     private TimeSpan PauseOf(Decision wait)

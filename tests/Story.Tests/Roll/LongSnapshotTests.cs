@@ -1,6 +1,4 @@
-using System.Text.Json.Nodes;
 using Quorum.Elasticsearch;
-using Quorum.LocalCloud.Elasticsearch;
 using Quorum.Stories.Snapshots;
 using static Quorum.Stories.Snapshots.BackedUp;
 
@@ -15,9 +13,22 @@ public sealed class LongSnapshotTests : Story
     internal override Shape Shape => BackedUp.Shape;
 
     [Fact]
+    public async Task Roll_WhileItWaitsForASnapshot_OftenAsksOnlyForTheVersionOfTheState()
+    {
+        await Lab.MakeSnapshotsTakeAsync(seconds: 300);
+        await Lab.SendAsync("PUT", $"/_snapshot/{Own}/long");
+        var exchanges = Lab.Conditions.Exchanges = [];
+
+        await Lab.MustAsync(Restart);
+
+        var calls = exchanges.CountBy(each => each.Call).ToDictionary();
+        Assert.InRange(calls["GET /_nodes/stats/fs,jvm"], 1, calls["GET /_cluster/state/version"] - 20);
+    }
+
+    [Fact]
     public async Task Roll_WhileTheSnapshotStatusDoesNotAnswer_WaitsForTheSnapshotAndCompletes()
     {
-        await MakeSnapshotsTakeAsync(seconds: 90);
+        await Lab.MakeSnapshotsTakeAsync(seconds: 90);
         await Lab.SendAsync("PUT", $"/_snapshot/{Own}/long");
         Lab.Conditions.LosesAnswer = call => call == "GET /_snapshot/_status";
 
@@ -31,7 +42,7 @@ public sealed class LongSnapshotTests : Story
     public async Task Roll_WhenTwoRepositoriesLeaveNoGap_InterruptsOnlyBackupsAndNeverTwoInARow()
     {
         Lab.Begin(TimeSpan.FromMinutes(10));
-        await MakeSnapshotsTakeAsync(seconds: 25);
+        await Lab.MakeSnapshotsTakeAsync(seconds: 25);
         await Lab.SendAsync("PUT", $"/_snapshot/{Own}/first");
 
         var rolling = Lab.MustAsync(Restart);
@@ -50,7 +61,7 @@ public sealed class LongSnapshotTests : Story
     [Fact]
     public async Task Roll_ThatInterruptsABackupAndFails_BeginsAnother()
     {
-        await MakeSnapshotsTakeAsync(seconds: 600);
+        await Lab.MakeSnapshotsTakeAsync(seconds: 600);
         await Lab.SendAsync("PUT", $"/_snapshot/{Backup}/long");
         Lab.BreakConfiguration();
 
@@ -74,19 +85,4 @@ public sealed class LongSnapshotTests : Story
 
     private async Task<string> StatesAsync(string repository) =>
         string.Join(' ', (await Lab.SnapshotsAsync(repository)).Select(snapshot => snapshot["state"]));
-
-    private async Task MakeSnapshotsTakeAsync(int seconds)
-    {
-        const int shards = 30, shardBytes = 1 << 20;
-        var model = Lab.World.Get<SimulatedNodes>().Model;
-        Lab.World.Do(() => model.CreateIndex(model.Cluster!.Master!, "wide", shards, bytesPerShard: shardBytes));
-        await Lab.SendAsync("GET", "/_cluster/health/wide?wait_for_status=green");
-        foreach (var repository in (string[])[Own, Backup])
-        {
-            var settings = (await Lab.GetAsync($"/_snapshot/{repository}"))[repository]!["settings"]!.DeepClone();
-            settings["max_snapshot_bytes_per_sec"] = $"{shards * shardBytes / seconds}b";
-            var body = new JsonObject { ["type"] = "fs", ["settings"] = settings };
-            await Lab.SendAsync("PUT", $"/_snapshot/{repository}", body.ToJsonString());
-        }
-    }
 }

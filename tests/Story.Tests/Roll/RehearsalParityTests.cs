@@ -8,6 +8,8 @@ using Quorum.Rehearsal.World;
 using Quorum.Roll;
 using Quorum.Rollout;
 using Quorum.Rollout.Observing;
+using Quorum.Stories.Snapshots;
+using RollShape = Quorum.Rollout.Reshaping.Shape;
 
 namespace Quorum.Stories.Roll;
 
@@ -16,6 +18,9 @@ namespace Quorum.Stories.Roll;
 public sealed class RehearsalParityTests : Story
 {
     private const BindingFlags AllProperties = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
+    private const int ShardBytes = 32 << 20;
+
+    private ClusterModel Model => Lab.World.Get<SimulatedNodes>().Model;
 
     [Theory]
     [InlineData("Restart")]
@@ -23,20 +28,57 @@ public sealed class RehearsalParityTests : Story
     [InlineData("RefreshInstances --slot-to-refresh es-a1")]
     public async Task Observation_DuringACommandOnABusyCluster_IsTheSameFieldByField(string command)
     {
-        var (model, client) = (Lab.World.Get<SimulatedNodes>().Model, await Lab.ClientAsync());
-        var nodes = await client.NodesAsync(Lab.Cancellation);
-        var goal = new Goal("parity", nodes.Select(node => new RollSlot(node.Name, node.Zone!, SlotRoles.All, null, "", default)));
-        var real = new ClusterReader(client, goal, [], new ShardTable(), default);
-        var rehearsed = new SnapshotReader(model, [.. goal.NamesOf(goal.All)], Lab.World.Epoch);
         await using var weather = await Weather.BeginAsync(Lab, seed: 1);
         await Lab.SendAsync("PUT", "/aged", """{"settings":{"number_of_shards":3,"index.lifecycle.name":"aging"}}""");
-        Lab.World.Do(() => new LifecycleAction(model, Lab.World.Queue, model.Cluster!.Index("aged")!).Shrink(nodes[0].Id));
+        Lab.World.Do(() => new LifecycleAction(Model, Lab.World.Queue, Model.Cluster!.Index("aged")!).Shrink(Model.Node("es-a1")!.Id));
+
+        await CompareAsync(command, expected: [".Health=Yellow", ".Shrinking=aged", ".ShutdownRecords.IsOurs=True"]);
+    }
+
+    [Fact]
+    public async Task Observation_WhileSlotsLeave_IsTheSameFieldByField()
+    {
+        await Lab.MustAsync("Deploy --slots-per-zone 2 --write-proof false");
+        await Lab.SendAsync("PUT", "/everywhere", """{"settings":{"index.auto_expand_replicas":"1-all"}}""");
+        Lab.World.Do(() => Model.CreateIndex(Model.Cluster!.Master!, "wide", shards: 6, bytesPerShard: ShardBytes));
+
+        await CompareAsync(
+            "Deploy --slots-per-zone 1",
+            expected: [$".Shards.Bytes={ShardBytes} of [wide][0]", ".Shards.LeastCopies=2 of [everywhere][0]"],
+            leaving: ["es-a2", "es-b2", "es-c2"]);
+    }
+
+    [Fact]
+    [FromNothing]
+    public async Task Observation_WhileTwoRepositoriesTakeSnapshots_IsTheSameFieldByField()
+    {
+        Lab.Set("InfraOptions", BackedUp.Options);
+        await Lab.MustAsync("Deploy");
+        await Lab.MakeSnapshotsTakeAsync(seconds: 10);
+        await Lab.SendAsync("PUT", $"/_snapshot/{BackedUp.Own}/first");
+        await Lab.Clock.Delay(TimeSpan.FromSeconds(5), Lab.Cancellation);
+        await Lab.SendAsync("PUT", $"/_snapshot/{BackedUp.Backup}/second");
+
+        await CompareAsync("Restart --skip-rules no-snapshot-running", expected: [".Backups=second", ".SnapshotsInFlight=2"]);
+    }
+
+    /// <param name="expected">These values show that the comparison has met the situation.</param>
+    private async Task CompareAsync(string command, HashSet<string> expected, params string[] leaving)
+    {
+        var client = await Lab.ClientAsync();
+        var slots = (await client.NodesAsync(Lab.Cancellation))
+            .Select(node => new RollSlot(node.Name, node.Zone!, SlotRoles.All, null, "", default))
+            .ToLookup(slot => leaving.Contains(slot.Name));
+        var shape = new RollShape(new Goal("parity", slots[false]), slots[true], new Dictionary<string, long>());
+        var goal = shape.Goal;
+        var real = new ClusterReader(client, goal, [], new ShardTable(), default);
+        var rehearsed = new SnapshotReader(Model, [.. goal.NamesOf(goal.All)], Lab.World.Epoch) { ReadsSizes = leaving is not [] };
         HashSet<string> compared = [], differences = [];
 
         var running = Lab.MustAsync($"{command} --write-proof false");
         while (!running.IsCompleted)
         {
-            var (before, read, after) = (Rehearse(), await ReadAsync(real), Rehearse());
+            var (before, read, after) = (Rehearse(), await ReadAsync(real, client, shape), Rehearse());
             if (before is not null && read is not null && after is not null && before.SetEquals(after))
             {
                 compared.UnionWith(read);
@@ -44,22 +86,25 @@ public sealed class RehearsalParityTests : Story
                 differences.UnionWith(before.Except(read).Select(field => $"rehearsed {field}"));
             }
 
-            await Lab.Clock.Delay(TimeSpan.FromMilliseconds(400), Lab.Cancellation);
+            await Lab.Clock.Delay(TimeSpan.FromMilliseconds(150), Lab.Cancellation);
         }
 
         await running;
         Assert.True(differences.Count == 0, string.Join('\n', differences.DistinctBy(field => field.Split('=')[0])));
-        Assert.Superset(new HashSet<string> { ".Health=Yellow", ".Shrinking=aged", ".ShutdownRecords.IsOurs=True" }, compared);
+        Assert.Empty(expected.Except(compared));
 
         HashSet<string>? Rehearse() => Lab.World.Do(() =>
-            model.Cluster is { Master: not null } state ? Fields(rehearsed.Read(state, state.Nodes, default), "").ToHashSet() : null);
+            Model.Cluster is { Master: not null } state ? Fields(rehearsed.Read(state, state.Nodes, default), "").ToHashSet() : null);
     }
 
-    private async Task<HashSet<string>?> ReadAsync(ClusterReader reader)
+    private async Task<HashSet<string>?> ReadAsync(ClusterReader reader, ElasticsearchClient client, RollShape shape)
     {
         try
         {
-            return await reader.ReadAsync(Lab.Cancellation) is { Unread: null } seen ? [.. Fields(seen, "")] : null;
+            var cluster = await reader.ReadAsync(Lab.Cancellation);
+            var noServices = new EcsSnapshot(default, [.. shape.Goal.Slots.Select(_ => SlotService.Absent)]);
+            var seen = await new ShardNeeds(shape).AddAsync(cluster, noServices, client, Lab.Cancellation);
+            return seen.Unread is null ? [.. Fields(seen, "")] : null;
         }
         catch (ElasticsearchException away) when (away.IsTemporary)
         {

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Quorum.LocalCloud.Elasticsearch;
 
 namespace Quorum.Stories.Snapshots;
 
@@ -22,6 +23,21 @@ internal static class BackedUp
 
     public static async Task<List<string>> PoliciesAsync(this Lab lab) =>
         [.. (await lab.GetAsync("/_slm/policy")).AsObject().Select(policy => policy.Key).Order(StringComparer.Ordinal)];
+
+    public static async Task MakeSnapshotsTakeAsync(this Lab lab, int seconds)
+    {
+        const int shards = 30, shardBytes = 1 << 20;
+        var model = lab.World.Get<SimulatedNodes>().Model;
+        lab.World.Do(() => model.CreateIndex(model.Cluster!.Master!, "wide", shards, bytesPerShard: shardBytes));
+        await lab.SendAsync("GET", "/_cluster/health/wide?wait_for_status=green");
+        foreach (var repository in (string[])[Own, Backup])
+        {
+            var settings = (await lab.GetAsync($"/_snapshot/{repository}"))[repository]!["settings"]!.DeepClone();
+            settings["max_snapshot_bytes_per_sec"] = $"{shards * shardBytes / seconds}b";
+            var body = new JsonObject { ["type"] = "fs", ["settings"] = settings };
+            await lab.SendAsync("PUT", $"/_snapshot/{repository}", body.ToJsonString());
+        }
+    }
 
     /// <summary>Each day's retention runs, and each policy takes one snapshot a day.</summary>
     public static async Task PassDaysAsync(this Lab lab, int days)

@@ -74,6 +74,23 @@ public sealed class ElasticsearchAdapter(
         }
     }
 
+    async ValueTask<bool> IElasticsearchPort.IsUnchangedAsync(CancellationToken cancellation)
+    {
+        if (_client is null) return false;
+
+        using var timeout = new CancellationTokenSource(_client.ShortTime, clock.Timers());
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation, timeout.Token);
+        try
+        {
+            return await _table.IsUnchangedAsync(_client, limit.Token);
+        }
+        catch (Exception e) when (e is ElasticsearchException || (e is OperationCanceledException && timeout.IsCancellationRequested))
+        {
+            // The whole poll that follows says what is wrong.
+            return false;
+        }
+    }
+
     async ValueTask<ClusterSnapshot> IElasticsearchPort.ReadSuppressionAsync(
         Goal goal, ClusterSnapshot unread, bool withAllocation, CancellationToken cancellation)
     {

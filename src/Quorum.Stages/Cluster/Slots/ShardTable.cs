@@ -17,15 +17,26 @@ public sealed class ShardTable
 
     private Built? _last;
 
+    /// <summary>The last read found the state of the read before, so the other answers of its poll are of that state too.</summary>
+    private bool _isSteady;
+
     /// <summary>Reads and builds the table again only when the cluster state or the goal has changed.</summary>
     internal async Task<(ClusterLayout Layout, ImmutableArray<ShardView> Shards, Uri Node)> ReadAsync(
         ElasticsearchClient client, Goal goal, CancellationToken cancellation)
     {
         var built = _last;
         var (layout, node) = await client.LatestLayoutAsync(built?.Layout, cancellation);
+        _isSteady = ReferenceEquals(built?.Layout, layout);
         if (built is null || built.Layout != layout || built.Goal != goal)
             _last = built = new(layout, goal, Of(goal, layout));
         return (layout, built.Shards, node);
+    }
+
+    /// <summary>If the state has changed, its table is kept for the next read.</summary>
+    internal async Task<bool> IsUnchangedAsync(ElasticsearchClient client, CancellationToken cancellation)
+    {
+        if (_isSteady) await ReadAsync(client, _last!.Goal, cancellation);
+        return _isSteady;
     }
 
     /// <returns>Null for no limit.</returns>
