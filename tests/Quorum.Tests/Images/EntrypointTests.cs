@@ -398,6 +398,19 @@ public sealed class EntrypointTests : IDisposable
     }
 
     [Fact]
+    public async Task Keystore_JavaOptions_ReachOnlyItsToolAndKeepThoseOfTheTeam()
+    {
+        environment["ELASTIC_PASSWORD"] = "a password";
+        environment["CLI_JAVA_OPTS"] = "-Xmx128m";
+        folder.Write("home/bin/elasticsearch-keystore", "#!/bin/bash\necho \"$CLI_JAVA_OPTS\"\n", executable: true);
+
+        var answer = await Run("eswrapper");
+
+        Assert.Contains("-XX:MaxInlineLevel=0 -Xmx128m", answer.Errors);
+        Assert.Contains("CLI_JAVA_OPTS=-Xmx128m", answer.Output);
+    }
+
+    [Fact]
     public async Task Keystore_SecureSettings_AreInItAndNowhereElse()
     {
         environment["ELASTIC_PASSWORD"] = "pass word'\"$";

@@ -317,7 +317,9 @@ fill_keystore() {
   done < <(env -0)
   if [[ ${#entries[@]} -gt 0 ]]; then
     rm -f "$home/config/elasticsearch.keystore"
-    env "${dropped[@]}" "$home/bin/elasticsearch-keystore" add-file --force "${entries[@]}" >&2 ||
+    # The tool mostly derives keys. Without inlining, Java compiles that loop sooner.
+    CLI_JAVA_OPTS="-XX:MaxInlineLevel=0 ${CLI_JAVA_OPTS:-}" \
+      env "${dropped[@]}" "$home/bin/elasticsearch-keystore" add-file --force "${entries[@]}" >&2 ||
       die $E_ENVIRONMENT "the keystore could not be made"
   fi
   rm -rf "$values"
