@@ -1,6 +1,8 @@
+using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text;
 using Docker.DotNet;
+using Quorum.Images;
 using Quorum.LocalCloud.Elasticsearch;
 using Quorum.LocalCloud.Faults;
 using Quorum.LocalCloud.Foundation;
@@ -32,6 +34,7 @@ public sealed record RuntimeChoice(string Name, string Reason, string BaseImage 
 internal static class RuntimeArea
 {
     private const string Simulated = "simulated", Containers = "containers", SimulatedBecause = "simulated nodes: ";
+    private const string ChooseAnother = "choose another with docker context use, or with DOCKER_HOST";
     private const int IdBytes = 6;
 
     /// <summary>A missing engine refuses at once. One whose virtual machine sleeps needs some seconds.</summary>
@@ -77,19 +80,20 @@ internal static class RuntimeArea
     {
         if (!insists && world.Options.Obstacle is { } obstacle) return Without(obstacle);
 
+        DockerEndpoint endpoint;
         DockerClient engine;
         try
         {
-            engine = new DockerClientBuilder().Build();
+            endpoint = DockerEndpoint.Read(Environment.GetEnvironmentVariable("DOCKER_HOST"));
+            engine = new DockerClientBuilder().WithEndpoint(endpoint.Address).WithAuthProvider(endpoint.Tls).Build();
         }
         catch (Exception unusable)
         {
             // This only reads Docker's configuration, and the library has another type of exception for each mistake in it.
-            return Without($"Docker's endpoint cannot be used ({unusable.Message.TrimEnd('.')}); "
-                + "choose another with docker context use, or with DOCKER_HOST");
+            return Without($"Docker's endpoint cannot be used ({unusable.Message.TrimEnd('.')}); {ChooseAnother}");
         }
 
-        var choice = await FindAsync(world.Options.BaseImages, engine);
+        var choice = await FindAsync(world.Options.BaseImages, engine, endpoint);
         try
         {
             if (choice.Name == Containers) await StartAsync(world, engine, choice);
@@ -138,7 +142,7 @@ internal static class RuntimeArea
     private static string IdOf(string folder) =>
         Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(folder)).AsSpan(0, IdBytes));
 
-    private static async Task<RuntimeChoice> FindAsync(IReadOnlyList<string> baseImages, DockerClient engine)
+    private static async Task<RuntimeChoice> FindAsync(IReadOnlyList<string> baseImages, DockerClient engine, DockerEndpoint endpoint)
     {
         string why;
         try
@@ -160,9 +164,10 @@ internal static class RuntimeArea
             }
             why = baseImages.Count == 0 ? "no base image was named" : $"the Docker engine has none of {string.Join(", ", baseImages)}";
         }
-        catch (Exception gone) when (ContainerRuntime.IsEngineFailure(gone))
+        catch (Exception failure)
         {
-            why = "no Docker engine answers";
+            // Anything may listen at that address, so the failure can be of any type.
+            why = WhyUnusable(endpoint, failure.GetBaseException());
         }
         return Without(why);
 
@@ -184,6 +189,16 @@ internal static class RuntimeArea
             return null;
         }
     }
+
+    private static string WhyUnusable(DockerEndpoint endpoint, Exception cause) => cause switch
+    {
+        SocketException { SocketErrorCode: SocketError.AccessDenied } => $"this user may not use the Docker engine at {endpoint}",
+        not (SocketException or TimeoutException or OperationCanceledException) =>
+            $"the Docker engine at {endpoint} cannot be used ({cause.Message.ReplaceLineEndings(" ").TrimEnd('.', ' ')}); "
+                + $"fix that, or {ChooseAnother}",
+        _ when endpoint is { Context: null, Address.Scheme: "unix" or "npipe" } => "no Docker engine answers",
+        _ => $"no Docker engine answers at {endpoint}; start it, or {ChooseAnother}",
+    };
 
     // What each instance's user data upserts into the private zone at boot.
     private static Dictionary<string, string> PrivateNames(World world) => world.Do(() => world.Get<EcsModel>().Clusters

@@ -61,7 +61,7 @@ internal sealed record BuildProxy(Uri? Http, Uri? Https, string Exceptions)
             return Of($"{proxy?["httpProxy"]}", $"{proxy?["httpsProxy"]}", $"{proxy?["noProxy"]}");
         }
         catch (Exception error)
-            when (error is JsonException or InvalidOperationException or IOException or UnauthorizedAccessException)
+            when (error is JsonException or ArgumentException or InvalidOperationException or IOException or UnauthorizedAccessException)
         {
             // The docker command also goes on without a configuration that it cannot read.
             return null;

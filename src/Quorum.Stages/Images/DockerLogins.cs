@@ -20,14 +20,7 @@ internal sealed class DockerLogins(Func<string, string?> variable)
 
     public static DockerLogins OfThisProcess { get; } = new(Environment.GetEnvironmentVariable);
 
-    public string ConfigurationFile
-    {
-        get
-        {
-            var home = Environment.GetFolderPath(Environment.SpecialFolder.UserProfile);
-            return Path.Combine(variable("DOCKER_CONFIG") ?? Path.Combine(home, ".docker"), "config.json");
-        }
-    }
+    public string ConfigurationFile => Path.Combine(DockerEndpoint.ConfigurationFolder(variable), "config.json");
 
     public static string HowToLogIn(string host) =>
         $"log in with docker login {host}, or give the workflows the secret {Variable}";

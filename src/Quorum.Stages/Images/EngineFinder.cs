@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Security.Authentication;
 using Docker.DotNet;
 using Quorum.Clients.Internet;
 using Quorum.Foundation;
@@ -21,6 +22,8 @@ public sealed record DockerEngine(IDockerClient Client, string Address) : IDispo
 public sealed class EngineFinder(string? host = null)
 {
     private const string HostVariable = "DOCKER_HOST";
+    private const string TlsRemedy =
+        "Check DOCKER_HOST. For TLS, set DOCKER_TLS_VERIFY=1, and DOCKER_CERT_PATH to the folder with ca.pem, cert.pem and key.pem.";
 
     private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan RegistryLimit = TimeSpan.FromSeconds(3);
@@ -54,12 +57,12 @@ public sealed class EngineFinder(string? host = null)
     /// <exception cref="StageException">None is usable; the message names the one that was asked and its answer.</exception>
     public async Task<DockerEngine> DockerAsync(CancellationToken cancellation)
     {
-        var address = _host.Length == 0 ? "the default socket or context" : _host;
+        DockerEndpoint endpoint;
         DockerClient client;
         try
         {
-            var builder = new DockerClientBuilder().WithAuthProvider(new LoopbackPush());
-            client = (_host.Length == 0 ? builder : builder.WithEndpoint(new Uri(_host))).Build();
+            endpoint = DockerEndpoint.Read(_host);
+            client = new DockerClientBuilder().WithEndpoint(endpoint.Address).WithAuthProvider(new LoopbackPush(endpoint.Tls)).Build();
         }
         catch (Exception error) when (_host.Length == 0)
         {
@@ -72,7 +75,8 @@ public sealed class EngineFinder(string? host = null)
         {
             throw new StageException(
                 $"{HostVariable}={_host} cannot be used: {error.Message}",
-                $"Give {HostVariable}=unix:///var/run/docker.sock or tcp://host:port (ssh:// is not supported).",
+                $"Give {HostVariable}=unix:///var/run/docker.sock or tcp://host:port (ssh:// is not supported). "
+                    + "For TLS, check the files in DOCKER_CERT_PATH.",
                 error);
         }
 
@@ -81,13 +85,16 @@ public sealed class EngineFinder(string? host = null)
         try
         {
             await client.System.GetVersionAsync(limit.Token);
-            return new(client, address);
+            return new(client, $"{endpoint}");
         }
         catch (Exception error)
         {
             client.Dispose();
             cancellation.ThrowIfCancellationRequested();
-            throw Explain(address, error);
+
+            var failure = Explain($"{endpoint}", error);
+            if (endpoint.Context is null) throw failure;
+            throw new StageException(failure.Message, "Start that engine, or choose another with docker context use.", error);
         }
     }
 
@@ -103,6 +110,9 @@ public sealed class EngineFinder(string? host = null)
             (_, OperationCanceledException) => (
                 $"The Docker engine at {address} did not answer within {AnswerLimit.TotalSeconds:0} s.",
                 "Check DOCKER_HOST and the engine's load."),
+            (var cause, AuthenticationException) => ($"TLS to the Docker engine at {address} failed: {cause.Message}", TlsRemedy),
+            (_, DockerApiException { StatusCode: HttpStatusCode.BadRequest }) => (
+                $"The Docker engine at {address} refused the request, and may require TLS.", TlsRemedy),
             (_, HttpRequestException) => ($"There is no Docker engine at {address}.", "Install and start Docker, or set DOCKER_HOST."),
             _ => ($"What answers at {address} is not a Docker engine: {error.Message}", "Check DOCKER_HOST."),
         };

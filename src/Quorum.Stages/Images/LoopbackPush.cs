@@ -7,15 +7,15 @@ namespace Quorum.Images;
 /// Adds <c>tlsVerify=false</c> to a push to a loopback address. Podman needs it to use plain HTTP there, and Docker
 /// ignores it. Docker.DotNet has no such parameter, and an auth provider is its way to change a request.
 /// </summary>
-internal sealed class LoopbackPush : IAuthProvider
+internal sealed class LoopbackPush(DockerTls? tls) : IAuthProvider
 {
-    public bool TlsEnabled => false;
+    public bool TlsEnabled => tls is not null;
 
     /// <param name="registry">A host, with or without a port.</param>
     public static bool IsLoopback(string registry) =>
         IPEndPoint.TryParse(registry, out var host) && IPAddress.IsLoopback(host.Address);
 
-    public HttpMessageHandler ConfigureHandler(HttpMessageHandler handler) => new Handler(handler);
+    public HttpMessageHandler ConfigureHandler(HttpMessageHandler handler) => new Handler(tls?.ConfigureHandler(handler) ?? handler);
 
     private sealed class Handler(HttpMessageHandler inner) : DelegatingHandler(inner)
     {

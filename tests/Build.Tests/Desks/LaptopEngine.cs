@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Net;
+using System.Net.Security;
 using System.Net.Sockets;
 using System.Text;
 using System.Text.Json;
@@ -23,6 +24,12 @@ internal sealed class LaptopEngine : IDisposable
 
     public string Processor { get; init; } = "amd64";
 
+    /// <summary>Null for plain HTTP.</summary>
+    public SslServerAuthenticationOptions? Tls { get; init; }
+
+    /// <summary>Answers every request, as a server does that is not an engine.</summary>
+    public string? Page { get; init; }
+
     public double MemoryGiB { get; init; } = 16;
 
     /// <summary>What a pull of this repository answers: the status and the body. Null lets it succeed.</summary>
@@ -44,11 +51,13 @@ internal sealed class LaptopEngine : IDisposable
     private async Task ServeAsync(TcpClient client)
     {
         using var connection = client;
-        var stream = connection.GetStream();
+        Stream stream = Tls is null ? connection.GetStream() : new SslStream(connection.GetStream());
+        if (stream is SslStream secured) await secured.AuthenticateAsServerAsync(Tls!);
+
         using var reader = new StreamReader(stream);
         var target = (await reader.ReadLineAsync())!.Split(' ')[1];
 
-        var (status, body) = Answer(new Uri($"http://engine{target}"));
+        var (status, body) = Page is not null ? (200, Page) : Answer(new Uri($"http://engine{target}"));
         var head = $"HTTP/1.1 {status} X\r\nContent-Type: application/json\r\nConnection: close\r\nContent-Length: {body.Length}\r\n\r\n";
         await stream.WriteAsync(Encoding.ASCII.GetBytes(head + body));
 

@@ -249,6 +249,9 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
         };
         // It outlives this run and needs none of its secrets.
         SecretVariables.RemoveFrom(start.Environment);
+        // It has another working folder, and must find the same Docker engine.
+        foreach (var name in (string[])["DOCKER_CONFIG", "DOCKER_CERT_PATH"])
+            if (Environment.GetEnvironmentVariable(name) is [_, ..] path) start.Environment[name] = Path.GetFullPath(path);
         // Simulated nodes trust the cluster's own CA only, and OpenSSL takes long to read the system's.
         if (runtime == "simulated" && OperatingSystem.IsLinux())
             start.Environment["SSL_CERT_FILE"] = start.Environment["SSL_CERT_DIR"] = "/dev/null";

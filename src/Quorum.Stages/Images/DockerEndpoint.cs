@@ -1,0 +1,77 @@
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json;
+using Docker.DotNet;
+
+namespace Quorum.Images;
+
+/// <summary>
+/// The engine that the docker command would use. Docker.DotNet finds only its address, without its TLS files and its context's name.
+/// The embedded AWS compiles this file too.
+/// </summary>
+/// <param name="Context">Null for the default context, which the environment describes.</param>
+internal sealed record DockerEndpoint(Uri Address, string? Context, DockerTls? Tls)
+{
+    private const string DefaultContext = "default";
+
+    public static string ConfigurationFolder(Func<string, string?> variable) => variable("DOCKER_CONFIG") is [_, ..] folder
+        ? folder
+        : Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".docker");
+
+    /// <param name="host">The value of DOCKER_HOST, which wins over the context.</param>
+    /// <exception cref="Exception">Docker's configuration is wrong. Each kind of mistake has its own type.</exception>
+    public static DockerEndpoint Read(string? host)
+    {
+        var folder = ConfigurationFolder(Variable);
+        if (!string.IsNullOrEmpty(host)) return OfVariables(host, folder);
+
+        var context = Variable("DOCKER_CONTEXT") ?? ReadJson<Configuration>(Path.Combine(folder, "config.json"))?.CurrentContext;
+        return context is null or "" or DefaultContext
+            ? new(DockerConfig.Instance.GetEndpoint(DefaultContext), Context: null, Tls: null)
+            : OfContext(context, folder);
+    }
+
+    public override string ToString() => Context is null ? Address.OriginalString : $"{Address.OriginalString} (context '{Context}')";
+
+    private static DockerEndpoint OfVariables(string host, string folder)
+    {
+        var address = new Uri(host.Contains('/') ? host : $"tcp://{host}");
+        var verifies = Variable("DOCKER_TLS_VERIFY") is not null;
+        var usesTls = address.Scheme == "tcp" && (verifies || Variable("DOCKER_TLS") is not null);
+        return new(address, Context: null, usesTls ? new(Variable("DOCKER_CERT_PATH") ?? folder, verifies) : null);
+    }
+
+    private static DockerEndpoint OfContext(string context, string folder)
+    {
+        var address = DockerConfig.Instance.GetEndpoint(context);
+        var id = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(context)));
+        var metadata = ReadJson<Metadata>(Path.Combine(folder, "contexts", "meta", id, "meta.json"));
+        var verifies = metadata?.Endpoints["docker"].SkipTlsVerify != true;
+
+        var tlsFolder = Path.Combine(folder, "contexts", "tls", id, "docker");
+        var usesTls = address.Scheme == "tcp" && (Directory.Exists(tlsFolder) || !verifies);
+        return new(address, context, usesTls ? new(tlsFolder, verifies) : null);
+    }
+
+    private static string? Variable(string name) => Environment.GetEnvironmentVariable(name) is [_, ..] value ? value : null;
+
+    private static T? ReadJson<T>(string file)
+    {
+        try
+        {
+            var text = File.Exists(file) ? File.ReadAllText(file) : "";
+            return string.IsNullOrWhiteSpace(text) ? default : JsonSerializer.Deserialize<T>(text, JsonSerializerOptions.Web);
+        }
+        catch (JsonException error)
+        {
+            // The parser's message could quote a registry's login.
+            throw new DockerConfigurationException($"{file} has a mistake in line {error.LineNumber + 1}.");
+        }
+    }
+
+    private sealed record Configuration(string? CurrentContext);
+
+    private sealed record Metadata(Dictionary<string, EndpointMetadata> Endpoints);
+
+    private sealed record EndpointMetadata(bool SkipTlsVerify);
+}

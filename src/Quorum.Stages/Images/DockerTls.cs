@@ -1,0 +1,59 @@
+using System.Net.Security;
+using System.Security.Authentication;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Docker.DotNet;
+using Docker.DotNet.Handler.Abstractions;
+using Microsoft.Net.Http.Client;
+
+namespace Quorum.Images;
+
+/// <summary>
+/// Connects to a Docker engine over TLS. Docker.DotNet's own package for this does not check the engine's host name.
+/// The embedded AWS compiles this file too.
+/// </summary>
+/// <param name="folder">It may hold <c>ca.pem</c>, and <c>cert.pem</c> with <c>key.pem</c>.</param>
+/// <param name="verifies">False when the user has told Docker to accept any certificate.</param>
+internal sealed class DockerTls(string folder, bool verifies) : IAuthProvider
+{
+    private readonly string _caFile = Path.Combine(folder, "ca.pem"), _certificateFile = Path.Combine(folder, "cert.pem");
+    private readonly X509Certificate2Collection _authorities = [];
+
+    public bool TlsEnabled => true;
+
+    public HttpMessageHandler ConfigureHandler(HttpMessageHandler handler)
+    {
+        var transport = (ManagedHandler)handler;
+        transport.ServerCertificateValidationCallback = Verify;
+        try
+        {
+            if (File.Exists(_caFile)) _authorities.ImportFromPemFile(_caFile);
+            if (File.Exists(_certificateFile)) transport.ClientCertificates.Add(ReadClientCertificate());
+            return transport;
+        }
+        catch (Exception error) when (error is CryptographicException or ArgumentException)
+        {
+            throw new DockerConfigurationException($"The TLS files in {folder} cannot be read: {error.Message}", error);
+        }
+    }
+
+    /// <summary>Windows cannot use a key for TLS that comes straight from PEM.</summary>
+    private X509Certificate2 ReadClientCertificate()
+    {
+        using var pair = X509Certificate2.CreateFromPemFile(_certificateFile, Path.Combine(folder, "key.pem"));
+        return X509CertificateLoader.LoadPkcs12(pair.Export(X509ContentType.Pkcs12), password: null);
+    }
+
+    /// <summary>It throws instead of returning false, so that the user learns the reason.</summary>
+    private bool Verify(object sender, X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors)
+    {
+        if (!verifies) return true;
+        if (certificate is not X509Certificate2 shown || chain is null) return false;
+        if (errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch))
+            throw new AuthenticationException("its certificate is not valid for this host name");
+
+        if (File.Exists(_caFile)) chain.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
+        chain.ChainPolicy.CustomTrustStore.AddRange(_authorities);
+        return chain.Build(shown) ? true : throw new AuthenticationException($"its certificate is expired or not trusted by {_caFile}");
+    }
+}
