@@ -24,7 +24,7 @@ public interface IOperate : ISmokeTestCluster
     [Parameter("Restart: the slots to restart, e.g. es-a1 or es-a1+es-a2; all when not given")]
     sealed string? SlotToRestart => TryGetValue(() => SlotToRestart);
 
-    [Parameter("Keystore: the name of the secure setting, e.g. s3.client.other.secret_key")]
+    [Parameter("Keystore: the name of the secure setting, e.g. s3.client.other.secret_key; without it, the stored ones are listed")]
     sealed string? KeystoreSetting => TryGetValue(() => KeystoreSetting);
 
     [Parameter("Keystore: the file that holds the value; a relative path begins at the repository's root")]

@@ -11,19 +11,21 @@ using Quorum.Running;
 
 namespace Quorum.Secrets;
 
-/// <summary>Stores or removes a secure setting. The value comes from a file, so that no history or process list has it.</summary>
+/// <summary>Stores, removes or lists secure settings. A value comes from a file, so that no history or process list has it.</summary>
 internal sealed partial record KeystoreCommand(
     string Root, string? KeystoreSetting, string? KeystoreFile, bool KeystoreRemove, string? KeystoreOf, string? KeystoreVersion) : Command
 {
     /// <summary>The size of SSM's largest parameter.</summary>
     private const int MaxBytes = 8 << 10;
 
-    public override Effect Effect => Effect.ChangesCluster;
+    public override Effect Effect => Lists ? Effect.Reads : Effect.ChangesCluster;
 
     public override string Example => "--keystore-setting s3.client.other.secret_key --keystore-file secret.txt";
 
     /// <summary>Each write leaves a usable keystore, so an interrupted run leaves nothing to finish.</summary>
     public override bool IsRecorded => false;
+
+    private bool Lists => this is { KeystoreSetting: null, KeystoreFile: null, KeystoreVersion: null, KeystoreRemove: false };
 
     private ImageKind Kind => KeystoreOf == ImageKind.Kibana.Name ? ImageKind.Kibana : ImageKind.Elasticsearch;
 
@@ -50,11 +52,27 @@ internal sealed partial record KeystoreCommand(
 
     public override async Task<StageOutcome> PreviewAsync(CommandRun run)
     {
+        if (Lists) return await RunAsync(run);
+
         var secrets = (await run.ClusterAsync()).Secrets;
-        return StageOutcome.Planned(Name, $"would {(KeystoreRemove ? "remove" : "write")} {ParameterIn(secrets.Names)}");
+        return StageOutcome.Planned(Name, $"would {(KeystoreRemove ? "remove" : "write")} {ParameterIn(secrets.Names)}").Warn(Warnings());
     }
 
-    public override async Task<StageOutcome> RunAsync(CommandRun run)
+    public override async Task<StageOutcome> RunAsync(CommandRun run) =>
+        Lists ? await KeystoreListing.ShowAsync(Name, Kind, run) : (await ChangeAsync(run)).Warn(Warnings());
+
+    private IEnumerable<string> Warnings()
+    {
+        if (KeystoreRemove || Kind == ImageKind.Kibana) yield break;
+
+        if (KeystoreSetting is "s3.client.default.access_key" or "s3.client.default.secret_key" or "s3.client.default.session_token")
+            yield return "a key of the client default replaces the task role, so snapshots and backups fail unless it has access to "
+                + "their buckets; for another bucket, use another client, such as s3.client.other";
+        if (!SecretSettings.IsSecure(KeystoreSetting!))
+            yield return $"Quorum does not know {KeystoreSetting} as a secure setting; check the name, because a wrong one stops a node";
+    }
+
+    private async Task<StageOutcome> ChangeAsync(CommandRun run)
     {
         var cluster = await run.ClusterAsync();
         var (store, names) = (cluster.Secrets.Store, cluster.Secrets.Names);
@@ -128,12 +146,14 @@ internal sealed partial record KeystoreCommand(
 
     private string? WhyNoSetting()
     {
-        if (KeystoreSetting is null || !SettingName().IsMatch(KeystoreSetting))
+        if (Lists) return null;
+        if (KeystoreSetting is null || !SettingName().IsMatch(KeystoreSetting) || !(KeystoreRemove || KeystoreSetting.Contains('.')))
             return "expected the name of a secure setting, e.g. s3.client.other.secret_key";
         if (KeystoreRemove && Kind == ImageKind.Kibana) return null;
         if (Kind == ImageKind.Kibana) return KibanaSettings.WhyQuorums(KeystoreSetting);
+        if (SecureSettings.IsQuorums(KeystoreSetting)) return "Quorum sets this one itself";
 
-        return SecureSettings.IsQuorums(KeystoreSetting) ? "Quorum sets this one itself" : null;
+        return KeystoreRemove ? null : SecretSettings.WhyNotForTheKeystore(KeystoreSetting);
     }
 
     private string? WhyNoVersion() => KeystoreVersion switch
@@ -146,14 +166,31 @@ internal sealed partial record KeystoreCommand(
 
     private string? WhyNoValue()
     {
+        if (Lists) return null;
         if (KeystoreVersion is not null) return KeystoreFile is null ? null : "leave it out with --keystore-version";
         if (KeystoreRemove) return KeystoreFile is null ? null : "leave it out with --keystore-remove";
         if (KeystoreFile is null || !File.Exists(Path.Combine(Root, KeystoreFile)))
             return "expected the path of a file that holds the value";
 
-        var isText = TextFile.WrongEncoding(Content) is null && !string.IsNullOrWhiteSpace(TextOf(Content));
-        return isText && Content.Length <= MaxBytes ? null : $"expected a file with up to {MaxBytes >> 10} KiB of text in UTF-8, not empty";
+        try
+        {
+            return WhyNotStorable(Content);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return "the file cannot be read; check its permissions";
+        }
     }
+
+    private static string? WhyNotStorable(byte[] bytes) => bytes switch
+    {
+        [0xFF, 0xFE, ..] or [0xFE, 0xFF, ..] => "the file is UTF-16, as Windows PowerShell's > writes it; save it as UTF-8",
+        _ when bytes.Contains((byte)0) => "the file is binary, and SSM stores only text; use a text form in UTF-8, such as PEM or JSON",
+        { Length: > MaxBytes } => $"the file is too large, because SSM stores up to {MaxBytes >> 10} KiB; check that it has only the value",
+        _ when TextFile.WrongEncoding(bytes) is not null => "the file is not UTF-8, and SSM stores only text; save it as UTF-8",
+        _ when string.IsNullOrWhiteSpace(TextOf(bytes)) => "the file is empty; check the command that wrote it",
+        _ => null,
+    };
 
     private static string TextOf(byte[] bytes) => Encoding.UTF8.GetString(TextFile.WithoutMark(bytes));
 
@@ -164,6 +201,6 @@ internal sealed partial record KeystoreCommand(
         return reader.ReadBytes(MaxBytes + 1);
     }
 
-    [GeneratedRegex(@"^[A-Za-z0-9_-]+(\.[A-Za-z0-9_-]+)+\z")]
+    [GeneratedRegex(@"^[A-Za-z0-9_-]+(\.[A-Za-z0-9_-]+)*\z")]
     private static partial Regex SettingName();
 }

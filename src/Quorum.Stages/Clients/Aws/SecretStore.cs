@@ -35,12 +35,16 @@ public sealed class SecretStore(IAmazonSimpleSystemsManagement ssm, Redaction re
         (await VersionsAsync(path, cancellation)).Keys.ToHashSet(StringComparer.Ordinal);
 
     /// <summary>The same with a number that each change of the value raises. Does not decrypt the values.</summary>
-    public Task<IReadOnlyDictionary<string, long>> VersionsAsync(string path, CancellationToken cancellation) =>
-        Sorted<IReadOnlyDictionary<string, long>>(
+    public async Task<IReadOnlyDictionary<string, long>> VersionsAsync(string path, CancellationToken cancellation) =>
+        (await ListAsync(path, cancellation)).ToDictionary(each => each.Key, each => each.Value.Version, StringComparer.Ordinal);
+
+    /// <summary>The same with the time at which that version was stored.</summary>
+    internal Task<Dictionary<string, (long Version, DateTime? Stored)>> ListAsync(string path, CancellationToken cancellation) =>
+        Sorted(
             $"ssm:GetParametersByPath {path}",
             async () =>
     {
-        var versions = new Dictionary<string, long>(StringComparer.Ordinal);
+        var versions = new Dictionary<string, (long Version, DateTime? Stored)>(StringComparer.Ordinal);
         string? next = null;
         do
         {
@@ -53,7 +57,8 @@ public sealed class SecretStore(IAmazonSimpleSystemsManagement ssm, Redaction re
                 NextToken = next,
             };
             var page = await ssm.GetParametersByPathAsync(request, cancellation);
-            foreach (var parameter in page.Parameters ?? []) versions[parameter.Name] = parameter.Version ?? 0;
+            foreach (var parameter in page.Parameters ?? [])
+                versions[parameter.Name] = (parameter.Version ?? 0, parameter.LastModifiedDate);
             next = page.NextToken;
         }
         while (next is { Length: > 0 });

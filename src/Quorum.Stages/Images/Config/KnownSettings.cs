@@ -37,6 +37,9 @@ internal sealed class KnownSettings
     public static KnownSettings For(int major, int minor) =>
         Lists.MinBy(list => Math.Abs((list.Version.Major - major) * 1000L + list.Version.Minor - minor))!;
 
+    /// <summary>Returns true for a name that the jars of any version declare.</summary>
+    public static bool IsDeclared(string name) => Lists.Any(list => Matches(list._names, name));
+
     public bool Has(string name) => Matches(_names, name) || Matches(OfModules, name);
 
     /// <summary>

@@ -23,6 +23,18 @@ internal static partial class SecretSettings
 
     public static bool IsSecret(string name) => KeystoreOnly().IsMatch(name) || SecretName().IsMatch(name);
 
+    public static bool IsSecure(string name) => KeystoreOnly().IsMatch(name);
+
+    /// <returns>Null for a secure setting, and for an unknown one, which may be a plugin's.</returns>
+    public static string? WhyNotForTheKeystore(string name)
+    {
+        var isKnown = KnownSettings.IsDeclared(name) || name.StartsWith("s3.client.", StringComparison.Ordinal);
+        if (!isKnown || IsSecure(name)) return null;
+
+        var remedy = HasSecureTwin().IsMatch(name) ? $"store {SecureTwin(name)}" : "set it in elasticsearch.yml";
+        return $"this is not a secure setting, and a node does not start with it in its keystore; {remedy} instead";
+    }
+
     /// <returns>True when the setting is a secret.</returns>
     public static bool Report(ImageKind kind, string file, Setting setting, Findings findings)
     {
@@ -86,7 +98,8 @@ internal static partial class SecretSettings
         |gcs\.client\.[^.]+\.credentials_file
         |cluster\.remote\.[^.]+\.credentials
         |cluster\.state\.encryption\.password\..+
-        |bootstrap\.password
+        |cluster\.remote\.([^.]+\.)?signing\.(\w+\.)?secure_\w+
+        |bootstrap\.password|autoconfiguration\.password_hash|keystore\.seed
         |(telemetry|tracing\.apm)\.(secret_token|api_key)
         |(xpack|reindex)\..*\.(secure_\w+|client_secret|shared_secret|hmac_key|hmac_jwkset|encryption_key))\z
         """, RegexOptions.IgnorePatternWhitespace)]
