@@ -43,18 +43,9 @@ internal sealed class MissingDefinitions(ElasticsearchClient client, ArtifactSto
     /// <summary>Looks for what the settings of the indices name.</summary>
     public async Task CheckAsync(IEnumerable<IndexSettings> indices)
     {
-        var uses =
-            from index in indices
-            from setting in index.All
-            let id = Definition.UsedBySetting(setting.Key, setting.Value)
-            where id is not null
-            group index.Name by id;
-
-        foreach (var users in uses)
+        foreach (var users in await new IndexNeeds(client, cancellation).MissingAsync(indices))
         {
             var id = users.Key;
-            if (await client.DefinitionsAsync(id.Path, cancellation) is { Count: > 0 }) continue;
-
             var what = $"this cluster lacks the {id}";
             if (id.Kind == Kind.Synonyms)
                 Obstacles.AddRange(users.Select(index => new Obstacle(index, what, $"{CureOf(id)}, then {Advice.Deploy}")));

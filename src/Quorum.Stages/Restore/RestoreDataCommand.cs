@@ -1,4 +1,5 @@
 using Quorum.Cluster;
+using Quorum.Declarations;
 using Quorum.Declarations.Deploying;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
@@ -91,7 +92,10 @@ internal sealed record RestoreDataCommand(
 
             inPlace.RequireAllMended();
             plans.RequireAllSaved(session.Repository);
-            return outcome;
+
+            // This comes last, because the restored state and cluster/ may have brought what the indices need.
+            var indices = plans.All.SelectMany(plan => plan.Indices).Select(index => index.As).ToHashSet();
+            return outcome.Warn(await new IndexNeeds(session.Client, run.Cancellation).WarningsAsync(indices));
         }
     }
 

@@ -1,5 +1,6 @@
 using Quorum.Cluster;
 using Quorum.Cluster.Deployments;
+using Quorum.Declarations;
 using Quorum.Foundation;
 using Quorum.Images;
 using Quorum.Kibana;
@@ -99,7 +100,8 @@ internal record SmokeCommand(string Root, string? Since, bool WriteProbe) : Comm
             outcome = outcome with { Summary = $"{outcome.Summary}; see the alarms: {Advice.Status}" };
 
         run.Results.Keep(result);
-        return outcome with { Next = (Remedy)Advice.ListNodes };
+        outcome = outcome with { Next = (Remedy)Advice.ListNodes };
+        return TestsTheCheckout ? outcome : outcome.Warn(await new IndexNeeds(client, run.Cancellation).WarningsAsync());
 
         async Task<SmokeExpectation> ExpectAgainAsync()
         {

@@ -56,7 +56,24 @@ public sealed class RestoreTimeTests : Story
         Assert.Equal(Lab.BookCount, await Lab.CountAsync("before-books"));
     }
 
+    [Fact]
+    public async Task Restore_BeforeATimeAsAnotherToolPrintsIt_ReadsThatTime()
+    {
+        string[] times =
+        [
+            "2020-01-31 15:05:00 +0100", "2020-01-31 15:05:00.123456+01", "2020-01-31T15:05:00,000+0100", "2020-01-31 10:35-0330",
+            "2020-01-31T14:05:00.123456789Z", "Fri Jan 31 15:05:00 2020 +0100", "Fri, 31 Jan 2020 14:05:00 GMT",
+            "[31/Jan/2020:09:05:00 -0500]", "Fri Jan 31 14:05:00 UTC 2020",
+        ];
+
+        foreach (var time in times)
+            Assert.Contains("before 2020-01-31 14:05:00 UTC", (await Lab.RunAsync(["RestoreData", "--restore-before", time])).Output);
+    }
+
     [Theory]
+    [InlineData("2027-01-31 08:05:00 CST", false)]
+    [InlineData("2027-01-31 15:05:00 UTC+1", false)]
+    [InlineData("2027-01-31 14:05:00,000", false)]
     [InlineData("2027-01-31T14:05Z", true)]
     [InlineData("2027-01-31T15:05:00+01:00", true)]
     [InlineData("2027-01-31T14:05:00.000Z", true)]

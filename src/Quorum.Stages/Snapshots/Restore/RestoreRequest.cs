@@ -67,7 +67,7 @@ public sealed partial record RestoreRequest(
         var featureNames = features?.Split('+') ?? [];
         var request = new RestoreRequest(snapshot, indexNames, featureNames, prefix ?? "", from)
         {
-            Before = TimeOf(before),
+            Before = before is null ? null : PastedTime.Parse(before),
             Replaces = replaces,
         };
 
@@ -102,14 +102,6 @@ public sealed partial record RestoreRequest(
         }
 
         void RefusePrefix(string why) => problems.Add(new("RestorePrefix", request.Prefix, why));
-    }
-
-    /// <summary>A time without its zone is refused, because an hour's difference can choose a snapshot that has the mistake.</summary>
-    private static DateTimeOffset? TimeOf(string? text)
-    {
-        string[] forms = ["yyyy-MM-dd'T'HH:mmzzz", "yyyy-MM-dd'T'HH:mm:ss.FFFFFFFzzz"];
-        var plain = text?.Replace(" UTC", "Z", StringComparison.Ordinal).Replace("Z", "+00:00", StringComparison.Ordinal).Replace(' ', 'T');
-        return DateTimeOffset.TryParseExact(plain, forms, CultureInfo.InvariantCulture, DateTimeStyles.None, out var time) ? time : null;
     }
 
     internal static bool IsName(string text) => Name().IsMatch(text);

@@ -1,0 +1,85 @@
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Snapshots;
+
+namespace Quorum.Declarations;
+
+/// <summary>Finds the definitions that indices need and the cluster lacks. Elasticsearch restores an index without them.</summary>
+internal sealed class IndexNeeds(ElasticsearchClient client, CancellationToken cancellation)
+{
+    /// <summary>Returns each missing definition that a setting names, with the names of the indices.</summary>
+    public async Task<List<IGrouping<Id, string>>> MissingAsync(IEnumerable<IndexSettings> indices)
+    {
+        var uses =
+            from index in indices
+            from setting in index.All
+            let id = Definition.UsedBySetting(setting.Key, setting.Value)
+            where id is not null
+            group index.Name by id;
+
+        // The reads go at once, so that they share a command of the bastion.
+        var answers = await Task.WhenAll(uses.Select(users => client.DefinitionsAsync(users.Key.Path, cancellation)));
+        return [.. uses.Where((_, place) => answers[place] is not { Count: > 0 })];
+    }
+
+    /// <summary>A failure is only a warning too, because the command has done its own work.</summary>
+    /// <param name="only">The indices to check, or null for all.</param>
+    public async Task<IEnumerable<Problem>> WarningsAsync(IReadOnlySet<string>? only = null)
+    {
+        try
+        {
+            return await FindAsync(index => only?.Contains(index) != false);
+        }
+        catch (ElasticsearchException unread)
+        {
+            return [Problem.Warning($"the templates, pipelines and policies of the indices were not checked: {unread.Message}")];
+        }
+    }
+
+    private async Task<List<Problem>> FindAsync(Func<string, bool> counts)
+    {
+        var (readingIndices, readingStreams) = (client.IndexSettingsAsync(cancellation), client.DataStreamsAsync(cancellation));
+        await Task.WhenAll(readingIndices, readingStreams);
+
+        // Elasticsearch and Kibana look after the names that begin with a dot.
+        var streams = (await readingStreams).Where(stream => !stream.Key.StartsWith('.') && stream.Value.Any(counts)).ToDictionary();
+        var backing = streams.Values.SelectMany(indices => indices).ToHashSet();
+        var ofTheTeam = (await readingIndices).Where(index => !index.Name.StartsWith('.') || backing.Contains(index.Name));
+        var rolledOver = streams.Values.SelectMany(indices => indices.SkipLast(1));
+
+        var warnings = new List<Problem>();
+        foreach (var users in await MissingAsync(ofTheTeam.Where(index => counts(index.Name))))
+        {
+            var kind = users.Key.Kind;
+            Warn(kind, $"the {users.Key}", kind == Kind.Pipeline ? [.. users.Except(rolledOver)] : [.. users.Distinct()]);
+        }
+
+        if (streams.Count > 0) Warn(Kind.Template, "an index template", await WithoutTemplateAsync(streams.Keys));
+        return warnings;
+
+        void Warn(Kind kind, string missing, List<string> users)
+        {
+            if (users is []) return;
+
+            warnings.Add(Problem.Warning(
+                $"this cluster lacks {missing}, so {Consequence(kind, RestoreSelection.Listed(users))}",
+                $"declare the missing {kind.Noun} in {ClusterFolder.Name}/{kind.Folder}, then {Advice.Deploy}"));
+        }
+    }
+
+    private async Task<List<string>> WithoutTemplateAsync(IEnumerable<string> streams)
+    {
+        var templates = Kind.Template.Read(await client.DefinitionsAsync(Kind.Template.Api, cancellation) ?? []).ToList();
+        return [.. streams.Where(stream => TemplateOf(stream)?.Body["data_stream"] is null)];
+
+        Definition? TemplateOf(string stream) => templates.Where(template => template.Matches(stream)).MaxBy(template => template.Priority);
+    }
+
+    private static string Consequence(Kind missing, string users)
+    {
+        if (missing == Kind.Template) return $"the next rollover of {users} will fail";
+        if (missing == Kind.Pipeline) return $"writes to {users} fail";
+
+        return missing == Kind.Ilm ? $"nothing rolls over or deletes {users}" : $"searches in {users} miss its synonyms";
+    }
+}
