@@ -263,7 +263,19 @@ public sealed class PulumiProvisionerTests : PulumiTest
         Environment.SetEnvironmentVariable(name, null);
         var error = await Assert.ThrowsAnyAsync<StageException>(() => RunAsync("stateBackend=s3://state"));
         Environment.SetEnvironmentVariable(name, before);
-        Assert.Contains(name, error.WayOut, StringComparison.Ordinal);
+        Assert.Matches($"(?s)workflows pass no passphrase.*secretsProvider=.*{name}", error.WayOut);
+    }
+
+    [Theory]
+    [InlineData("passphrase must be set with PULUMI_CONFIG_PASSPHRASE", "workflows pass no passphrase")]
+    [InlineData("failed to download plugin: aws-7.48.0", "HTTPS_PROXY")]
+    public async Task RunAsync_WithoutAPassphraseOrTheProvider_SaysHowToGetIt(string said, string remedy)
+    {
+        pulumi.Answer("preview", $"echo 'error: {said}' >&2; exit 255");
+
+        var error = await Assert.ThrowsAnyAsync<StageException>(() => RunAsync());
+
+        Assert.Contains(remedy, error.WayOut, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -131,7 +131,6 @@ internal sealed class PulumiSession(QuorumSettings settings)
         if (passphrase && settings.Infra.StateBackend != "" && PassphraseVariables.All(name => environment(name) is null))
             throw new StageException(
                 $"The state backend {settings.Infra.StateBackend} needs a passphrase or a key to encrypt with.",
-                $"Set {PassphraseVariables[0]} (it may be empty), or give secretsProvider=awskms://alias/NAME?region={settings.Region} "
-                    + $"in {InfraOptions.Parameter}");
+                StackException.WithoutPassphrase);
     }
 }

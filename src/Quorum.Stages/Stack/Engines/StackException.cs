@@ -12,6 +12,12 @@ internal class StackException(string message, Remedy remedy, Exception? inner = 
     /// <summary>The URNs whose deletion has failed. AWS may have carried these out too.</summary>
     public IReadOnlyList<string> FailedDeletes { get; set; } = [];
 
+    public static Remedy WithoutPassphrase => Remedy.Join(
+    [
+        $"the workflows pass no passphrase, so encrypt the stack with secretsProvider=awskms://…: {Advice.Docs("workflows")}",
+        "or, on your own machine, set PULUMI_CONFIG_PASSPHRASE (it may be empty)",
+    ]);
+
     /// <param name="what">What could not be done, as a sentence without its end.</param>
     /// <param name="more">Says where the rest can be read.</param>
     public static StackException Of(string what, IReadOnlyList<string> causes, string more, Exception? inner = null) => new(
@@ -23,10 +29,15 @@ internal class StackException(string message, Remedy remedy, Exception? inner = 
 
     protected static Remedy RemedyFor(IReadOnlyList<string> causes)
     {
-        if (!causes.Any(cause => cause.Contains("does not support creating load balancers", StringComparison.Ordinal)))
-            return $"remove the cause, then {Advice.Again} goes on from there";
+        if (Says("does not support creating load balancers"))
+            return $"open a case with AWS Support, and ask them to allow load balancers in this account and region; then {Advice.Again}";
+        if (Says("failed to download plugin"))
+            return $"let Pulumi download its provider through HTTPS_PROXY, or install it from a file: {Advice.Docs("image")}";
+        if (Says("passphrase must be set")) return WithoutPassphrase;
 
-        return $"open a case with AWS Support, and ask them to allow load balancers in this account and region; then {Advice.Again}";
+        return $"remove the cause, then {Advice.Again} goes on from there";
+
+        bool Says(string text) => causes.Any(cause => cause.Contains(text, StringComparison.Ordinal));
     }
 }
 
