@@ -51,6 +51,8 @@ internal sealed class FolderListing(string folder, ProfileNames profiles, Findin
     public static void RefuseUnreadable(string path, Exception error, Findings findings) => findings.Refuse(
         path, null, $"cannot be read ({error.Message})", "check its permissions, or where the link leads");
 
+    public static Remedy OneFileForEach(Kind kind) => $"put each {kind.Noun} into its own file, such as {kind.Folder}/NAME.yml";
+
     private IEnumerable<ListedFile> WithHighestRank(IEnumerable<ListedFile> variants)
     {
         var highest = variants.Max(file => profiles.Rank(file.Profile));
@@ -124,6 +126,8 @@ internal sealed class FolderListing(string folder, ProfileNames profiles, Findin
 
         if (plain is not null)
             return $"put a {plain.Noun} into {plain.Folder}/, end a note's name with .md, or move it out of the folder";
+
+        if (parts is [var name] && Array.Find(Kind.InOrder, kind => kind.Folder == name) is { } meant) return OneFileForEach(meant);
 
         var folders = Kind.InOrder.Where(kind => !kind.IsOneFile).Select(kind => $"{kind.Folder}/");
         return $"use settings.json, users.yml, {Words.List(folders)}";

@@ -64,7 +64,9 @@ internal sealed class Objections
     {
         var schedule = new Cron($"{policy.Body["schedule"]}");
         var problem = schedule.Problem ?? TooFrequent(schedule, present);
-        if (problem is not null) Add(Refusals, policy, $"the schedule {problem}", "write one such as 0 30 1 * * ?");
+        if (problem is not null) Add(Refusals, policy, $"the schedule {problem}", "write one such as 0 30 1 * * ?, which is in UTC");
+        if (schedule.Ignored is [_, ..] ignored)
+            Add(Warnings, policy, $"Elasticsearch ignores {ignored} in the schedule", "delete it, and give the time in UTC");
 
         var repository = $"{policy.Body["repository"]}";
         if (_content.Repositories.Contains(repository)) return;

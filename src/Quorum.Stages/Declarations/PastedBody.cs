@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Quorum.Foundation;
 
 namespace Quorum.Declarations;
 
@@ -8,6 +9,8 @@ namespace Quorum.Declarations;
 internal static class PastedBody
 {
     private static readonly string[] OnlyInLegacyTemplates = ["order", "settings", "mappings", "aliases"];
+    private static readonly string[] OnlyInOpenSearchRoles = ["cluster_permissions", "index_permissions"];
+    private static readonly string[] ListsOfRoles = ["cluster", "indices", "applications", "run_as", .. OnlyInOpenSearchRoles];
 
     /// <returns>Null when the file is refused.</returns>
     public static JsonObject? Read(Kind kind, JsonObject root, SourceFile file)
@@ -15,7 +18,8 @@ internal static class PastedBody
         var entries = Entries(kind, root);
         if (entries is not [JsonObject entry])
         {
-            file.Refuse(root, $"this is the answer of a GET with {entries.Count} definitions", "keep one in each file");
+            var format = kind == Kind.Role ? "a roles.yml or the answer of a GET" : "the answer of a GET";
+            file.Refuse(root, $"this is {format} with {entries.Count} definitions", FolderListing.OneFileForEach(kind));
             return null;
         }
 
@@ -32,6 +36,12 @@ internal static class PastedBody
         if (kind == Kind.Script && body.Remove("found")) body.Remove("_id");
 
         foreach (var added in Kind.SetByElasticsearch) body.Remove(added);
+        if (kind == Kind.Role && ForeignFormat(body) is { } foreign)
+        {
+            file.Refuse(body, foreign.What, foreign.Remedy);
+            return null;
+        }
+
         return RefuseLegacy(kind, body, file) ? null : body;
     }
 
@@ -49,6 +59,15 @@ internal static class PastedBody
         return true;
     }
 
+    private static Problem? ForeignFormat(JsonObject role)
+    {
+        if (role["elasticsearch"] is JsonObject || role["kibana"] is JsonArray)
+            return new("this role is in Kibana's format", "run GET /_security/role/NAME in that Kibana's Console, and paste the answer");
+        if (!OnlyInOpenSearchRoles.Any(role.ContainsKey)) return null;
+
+        return new("this role is in OpenSearch's format", "rewrite it with the fields cluster and indices, and Elasticsearch's privileges");
+    }
+
     private static List<JsonNode?> Entries(Kind kind, JsonObject root)
     {
         if (root.Count == 1 && root[$"{kind.Wrapper}s"] is JsonArray list && list.All(item => item is JsonObject))
@@ -64,7 +83,7 @@ internal static class PastedBody
         if (value is not JsonObject map) return false;
 
         if (kind == Kind.Role)
-            return name is not ("metadata" or "global") && (map["cluster"] ?? map["indices"]) is JsonArray;
+            return name is not ("metadata" or "global") && ListsOfRoles.Any(list => map[list] is JsonArray);
         if (kind == Kind.Pipeline) return map["processors"] is JsonArray;
         if (kind == Kind.Template) return map["index_patterns"] is JsonArray;
         return map["policy"] is JsonObject;

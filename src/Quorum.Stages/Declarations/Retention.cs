@@ -52,12 +52,16 @@ internal static class Retention
         if (id.Kind == Kind.Ilm && (before is null || !Deletes(after))) return [];
         if (id.Kind == Kind.Ilm && !Deletes(before!)) return [$"let {id} delete indices after {after.GetValueOrDefault(DeleteAge, "0d")}"];
 
+        // A setting has a default, so it is never new.
+        var isNew = before is null && id.Kind != Kind.Setting;
         return
             from path in Limits.Keys.Append(PolicyName)
             let old = before?.GetValueOrDefault(path)
             let next = after.GetValueOrDefault(path)
             where KeepsLess(path, old, next)
-            select $"shorten a retention of {id}: {path} {old ?? "(none)"} → {next ?? "(none)"}";
+            select isNew
+                ? $"set a retention in the new {id}: {path} {next}"
+                : $"shorten a retention of {id}: {path} {old ?? "(none)"} → {next ?? "(none)"}";
     }
 
     private static Dictionary<string, string> ValuesOf(Definition definition, IReadOnlyDictionary<Id, Definition> all)

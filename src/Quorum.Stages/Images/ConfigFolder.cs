@@ -9,7 +9,7 @@ namespace Quorum.Images;
 /// Checks each file that is below <c>config/</c> in the context or in the image, and rewrites it in a form that
 /// Elasticsearch can read.
 /// </summary>
-internal sealed class ConfigFolder(ImageLayout layout, SettingsReview review, PlannedNodes nodes, Findings findings)
+internal sealed class ConfigFolder(ImageLayout layout, SettingsReview review, PlannedNodes nodes, int majorVersion, Findings findings)
 {
     private readonly JvmOptions _options = new(findings);
 
@@ -46,6 +46,7 @@ internal sealed class ConfigFolder(ImageLayout layout, SettingsReview review, Pl
 
         _options.ReadVariables(BuildContext.DockerfileName, variables);
         _options.CheckHeap(nodes);
+        _options.CheckRemoved(majorVersion);
         WarnIfSettingsAreReplaced(entries);
         return context with { Entries = entries };
     }

@@ -67,7 +67,7 @@ public sealed partial record ImageSource(
         var known = KnownSettings.For(version.Major, version.Minor);
         var isStock = IsStock(baseImage, dockerfile);
         var review = new SettingsReview(known, nodes, isStock, findings);
-        var config = new ConfigFolder(layout, review, nodes, findings) { SettingsPath = ProfilesSettings.PathOf(settings) };
+        var config = new ConfigFolder(layout, review, nodes, version.Major, findings) { SettingsPath = ProfilesSettings.PathOf(settings) };
         context = config.Prepare(context, plugins, dockerfile.Environment);
 
         var inForce = SettingInForce.Of(

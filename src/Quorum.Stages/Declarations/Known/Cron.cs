@@ -21,8 +21,10 @@ internal sealed partial class Cron(string text)
     private static readonly string[] Months = "JAN FEB MAR APR MAY JUN JUL AUG SEP OCT NOV DEC".Split(' ');
     private static readonly string[] Weekdays = "SUN MON TUE WED THU FRI SAT".Split(' ');
 
-    private readonly string[] _fields =
-        [.. text.ToUpperInvariant().Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries).Take(Year + 1)];
+    private readonly string[] _fields = text.ToUpperInvariant().Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries);
+
+    /// <summary>What follows the year, such as a time zone. Elasticsearch does not read it.</summary>
+    public string Ignored => string.Join(' ', _fields.Skip(Fields.Length));
 
     /// <summary>The interval of a schedule that is a time span such as <c>6h</c>. It is null for any other.</summary>
     public TimeSpan? Interval
@@ -91,7 +93,7 @@ internal sealed partial class Cron(string text)
         select $"has the {range.Name} {end.Value}, which is not from {range.Min} to {range.Max}";
 
     private IEnumerable<string> FormProblems() =>
-        from field in Enumerable.Range(0, Year)
+        from field in Enumerable.Range(0, Math.Min(_fields.Length, Fields.Length))
         where Parts(field).Any(part => !MayBeRead(field, part))
         select $"has the {Fields[field].Name} {_fields[field]}, which Elasticsearch cannot read";
 

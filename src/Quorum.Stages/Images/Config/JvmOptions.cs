@@ -15,6 +15,9 @@ internal sealed partial class JvmOptions(Findings findings)
     /// <summary>The variables that hold options, in the order in which they reach the JVM.</summary>
     private static readonly string[] ReadVariableNames = ["ES_JAVA_OPTS", "_JAVA_OPTIONS"];
 
+    private readonly List<(string File, int Line, string Name)> _removed = [];
+
+    private bool _ignoresUnknown;
     private Heap? _initial;
     private Heap? _max;
 
@@ -80,9 +83,25 @@ internal sealed partial class JvmOptions(Findings findings)
         }
     }
 
+    /// <summary>Reports the options that Java no longer has. Call this after the last file has been read.</summary>
+    /// <param name="major">Elasticsearch's version. Before 8, a team's own base image may have a Java older than 17.</param>
+    public void CheckRemoved(int major)
+    {
+        if (_ignoresUnknown) return;
+
+        Remedy remedy = "delete it: Elasticsearch configures the garbage collector and its log";
+        foreach (var (file, line, name) in _removed)
+        {
+            var problem = $"{name} was removed from Java, and Java 17 or later does not start with it";
+            if (major >= 8) findings.Refuse(file, line, problem, remedy);
+            else findings.Warn(file, line, problem, remedy);
+        }
+    }
+
     private void ReadLine(string file, int line, string text)
     {
         var match = Option().Match(text);
+        _ignoresUnknown |= text.EndsWith("-XX:+IgnoreUnrecognizedVMOptions", StringComparison.Ordinal);
 
         // An option for certain Java versions is skipped, because the base image's Java version is not known here.
         if (match.Groups["bounded"].Success) return;
@@ -103,6 +122,10 @@ internal sealed partial class JvmOptions(Findings findings)
         {
             var problem = $"{start} holds a secret, which {SecretSettings.InClear}";
             findings.Warn(file, line, problem, ImageKind.Elasticsearch.StoreSecret());
+        }
+        else if (Removed().IsMatch(option))
+        {
+            _removed.Add((file, line, start));
         }
         else
         {
@@ -153,6 +176,14 @@ internal sealed partial class JvmOptions(Findings findings)
 
     [GeneratedRegex("^-X((?<max>mx|X:MaxHeapSize=)|ms|X:InitialHeapSize=)")]
     private static partial Regex HeapOption();
+
+    // These are common in the files of older clusters.
+    [GeneratedRegex("""
+        ^-XX:[+-]?(Use(ConcMarkSweep|ParNew|ParallelOld)GC|(Use)?CMS\w+|(Max)?PermSize|AggressiveOpts|UseCGroupMemoryLimitForHeap
+        |PrintGC(DateStamps|TimeStamps|ApplicationStoppedTime)|PrintTenuringDistribution
+        |UseGCLogFileRotation|NumberOfGCLogFiles|GCLogFileSize)\b
+        """, RegexOptions.IgnorePatternWhitespace)]
+    private static partial Regex Removed();
 
     private sealed record Heap(string File, int Line, string Option, double Bytes);
 }
