@@ -93,7 +93,8 @@ public sealed class EngineFinder(string? host = null)
             cancellation.ThrowIfCancellationRequested();
 
             var failure = Explain($"{endpoint}", error);
-            if (endpoint.Context is null) throw failure;
+            var isDown = error.GetBaseException() is SocketException { SocketErrorCode: not SocketError.AccessDenied };
+            if (endpoint.Context is null || !isDown) throw failure;
             throw new StageException(failure.Message, "Start that engine, or choose another with docker context use.", error);
         }
     }
