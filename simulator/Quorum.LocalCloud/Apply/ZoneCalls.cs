@@ -67,8 +67,13 @@ internal sealed class ZoneCalls(World world)
         var zone = ZoneOf(call);
         var stack = Account.Around(zone);
         var declared = stack.OfType("aws:route53/record:Record").Where(record => record.Text("zoneId") == zone.Id);
-        var slots = Inventory.NamedSlotsOf(Inventory.SiteOf(zone.Stack));
-        var names = declared.Select(record => record.AwsName).Concat(slots.Select(instance => $"{instance.Slot}.{zone.AwsName}"));
+
+        // The zones of two stacks have the same id here, so the call may mean either.
+        var slots = from each in Account.OfType(ResourceTypes.Zone)
+                    where each.Id == zone.Id
+                    from instance in Inventory.NamedSlotsOf(Inventory.SiteOf(each.Stack))
+                    select $"{instance.Slot}.{each.AwsName}";
+        var names = declared.Select(record => record.AwsName).Concat(slots);
         var records = names.Select(name => new XElement("ResourceRecordSet", new XElement("Name", $"{name}.")));
         return new("ListResourceRecordSetsResponse", new XElement("ResourceRecordSets", records));
     }

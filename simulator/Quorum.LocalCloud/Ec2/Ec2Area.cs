@@ -25,6 +25,7 @@ internal static class Ec2Area
         {
             "TerminateInstances" => [.. r.Texts("InstanceId").Select(id => RightOn(id, r))],
             "GetConsoleOutput" => [RightOn(r.Text("InstanceId") ?? "", r)],
+            "DeleteVolume" => [volumes.RightOn(r.Text("VolumeId") ?? "", r)],
             "CreateTags" or "DeleteTags" => [.. r.Texts("ResourceId").Select(id => volumes.RightOn(id, r))],
             "DetachVolume" => [volumes.RightOn(r.Text("VolumeId") ?? "", r)],
             _ => [new($"ec2:{r.Operation}", Right.Any)],

@@ -5,7 +5,7 @@ using Quorum.LocalCloud.Resources;
 
 namespace Quorum.LocalCloud.Ec2;
 
-/// <summary>EC2's calls about single volumes: their status, their tags, and taking one from an instance.</summary>
+/// <summary>EC2's calls about single volumes: their status, their tags, and detaching or deleting one.</summary>
 internal sealed class VolumeCalls(World world, Inventory inventory)
 {
     private Troubles Troubles => world.Get<Troubles>();
@@ -16,6 +16,7 @@ internal sealed class VolumeCalls(World world, Inventory inventory)
         operations.Add(AwsXml.Ec2, "CreateTags", request => Retag(request, (tags, key, value) => tags[key] = value));
         operations.Add(AwsXml.Ec2, "DeleteTags", request => Retag(request, (tags, key, _) => tags.Remove(key)));
         operations.Add(AwsXml.Ec2, "DetachVolume", Detach);
+        operations.Add(AwsXml.Ec2, "DeleteVolume", Delete);
     }
 
     /// <summary>The right to change one volume. Its tags are conditions.</summary>
@@ -67,6 +68,19 @@ internal sealed class VolumeCalls(World world, Inventory inventory)
 
         if (holder.YieldsToForce && request.Text("Force") == "true") Troubles.Holders.Remove(id);
         return new { volumeId = id, instanceId = holder.Instance, status = "detaching" };
+    }
+
+    private object Delete(AwsRequest request)
+    {
+        var volume = Find(request.Required("VolumeId", "MissingParameter"));
+        if (HolderOf(volume) is { } holder) throw new AwsException("VolumeInUse", $"The volume {volume.Id} is attached to {holder}.");
+        if (volume.Slot.Length > 0) throw AwsException.NotModelled("Deleting a stack's volume by hand", "IncorrectState");
+
+        var folder = inventory.VolumeFolder(volume.Id);
+        if (Directory.Exists(folder)) Directory.Delete(folder, recursive: true);
+        inventory.Volumes.Remove(volume);
+        inventory.Changed();
+        return new { @return = true };
     }
 
     private InventoryVolume Find(string id) => inventory.Volumes.Find(volume => volume.Id == id)

@@ -43,6 +43,15 @@ internal static partial class RepositoryOperations
             var (page, nextToken) = EcrArea.Page(r, all, isNamed: names.Count > 0);
             return new { repositories = page.Select(Show), nextToken };
         });
+        add("DeleteRepository", r =>
+        {
+            var repository = store[EcrArea.RepositoryOf(r)];
+            if (repository.Images.Count > 0 && !r.Flag("force"))
+                throw new AwsException("RepositoryNotEmptyException", $"The repository '{repository.Name}' still has images");
+
+            store.Delete(repository);
+            return new { repository = Show(repository) };
+        });
         add("TagResource", r =>
         {
             _ = store[r.Required("resourceArn", Invalid).Split(":repository/")[^1]];

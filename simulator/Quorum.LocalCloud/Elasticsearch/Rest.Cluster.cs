@@ -183,7 +183,7 @@ public sealed partial class Rest
         ? model.DeleteShutdown(call.Node, call["node"]!)
         : throw RestError.Missing($"node [{call["node"]}] is not currently shutting down");
 
-    // Always as with verbose=false: status and symptom, no details.
+    // Status and symptom, without details. The only diagnosis is that of a stopped SLM.
     private object HealthReport(RestCall call)
     {
         var state = model.HasMaster(call.Node) ? call.Node.Cluster : null;
@@ -202,6 +202,7 @@ public sealed partial class Rest
         };
         string[] order = ["green", "unknown", "yellow", "red"];
         var asked = call["indicator"];
+        var isVerbose = call.Flag("verbose", otherwise: true);
         if (asked is not null && !indicators.ContainsKey(asked)) throw RestError.Missing($"Did not find indicator {asked}");
         return new
         {
@@ -209,9 +210,16 @@ public sealed partial class Rest
             cluster_name = call.Node.Start.ClusterName,
             indicators = indicators
                 .Where(each => asked is null || each.Key == asked)
-                .ToDictionary(each => each.Key, each => new { status = each.Value.Status, symptom = each.Value.Symptom }),
+                .ToDictionary(each => each.Key, each => new
+                {
+                    status = each.Value.Status,
+                    symptom = each.Value.Symptom,
+                    diagnosis = isVerbose && each is { Key: "slm", Value.Status: "yellow" } ? SlmIsStopped : null,
+                }),
         };
     }
+
+    private static readonly object[] SlmIsStopped = [new { cause = "Snapshot Lifecycle Management is stopped" }];
 
     private static readonly (string, string) Unknown = ("unknown", "Could not determine health status.");
 

@@ -91,6 +91,13 @@ public sealed class RegistryStore : IEntryPart
         Changed(Settings, repository.Name);
     }
 
+    public void Delete(Repository repository)
+    {
+        var keys = Keys.ToList();
+        Repositories.Remove(repository.Name);
+        foreach (var key in keys.Except(Keys)) Changed(key);
+    }
+
     /// <summary>Makes a blob that is in the blob store part of a repository.</summary>
     public void Link(string repository, string digest)
     {
@@ -161,9 +168,10 @@ public sealed class RegistryStore : IEntryPart
     public void Write(string key, Utf8JsonWriter writer)
     {
         var words = key.Split(' ');
-        var repository = Repositories[words[1]];
+        var repository = Repositories.GetValueOrDefault(words[1]);
         JsonSerializer.Serialize<object?>(writer, words[0] switch
         {
+            _ when repository is null => null,
             Settings => repository,
             BlobKey => true,
             ImageKey => repository.Images.GetValueOrDefault(words[2]),

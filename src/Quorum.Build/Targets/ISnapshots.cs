@@ -13,6 +13,9 @@ public interface ISnapshots : ILocalCloud
         + "stop the writers first")]
     sealed bool SnapshotChecksums => TryGetValue<bool?>(() => SnapshotChecksums) ?? false;
 
+    [Parameter("Snapshot: lists the snapshots with their age and size, and takes none")]
+    sealed bool SnapshotList => TryGetValue<bool?>(() => SnapshotList) ?? false;
+
     Target Snapshot => _ => _
         .Description("Takes a snapshot of everything and waits until it is complete")
         .Executes(() => Session.RunAsync(Session.Commands.Snapshot));

@@ -141,7 +141,9 @@ internal sealed class TargetCommands(BuildInput input)
         LoginAction: Text(nameof(IApplications.LoginAction)),
         LoginKey: Text(nameof(IApplications.LoginKey)));
 
-    public SnapshotCommand Snapshot => new(SnapshotChecksums: input.IsOn(nameof(ISnapshots.SnapshotChecksums)));
+    public SnapshotCommand Snapshot => new(
+        SnapshotChecksums: input.IsOn(nameof(ISnapshots.SnapshotChecksums)),
+        SnapshotList: input.IsOn(nameof(ISnapshots.SnapshotList)));
 
     public RestoreDrillCommand RestoreDrill => new(DrillIndex: Text(nameof(ISnapshots.DrillIndex)));
 

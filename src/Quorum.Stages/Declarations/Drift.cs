@@ -1,4 +1,5 @@
 using Quorum.Foundation;
+using Quorum.Running;
 
 namespace Quorum.Declarations;
 
@@ -55,7 +56,7 @@ internal static class Drift
 
     private static Problem? Disabled(string user)
     {
-        var enable = AsSuperuser($"/_security/user/{user}/_enable");
+        var enable = Superuser.Curl("PUT", $"/_security/user/{user}/_enable");
         return new(
             $"{user} was disabled by hand, and cannot log in", $"take it out of users.yml, or enable it: {enable}");
     }
@@ -67,10 +68,7 @@ internal static class Drift
 
         var name = setting.Id.Name;
         var value = JsonTree.LooksSecret(name, transient) ? "(secret)" : string.Join(", ", JsonTree.Texts(transient));
-        var clear = AsSuperuser(Kind.Setting.Api).With("--curl-body", $$$"""{"transient":{"{{{name}}}":null}}""");
+        var clear = Superuser.Curl("PUT", Kind.Setting.Api).With("--curl-body", $$$"""{"transient":{"{{{name}}}":null}}""");
         return new($"the transient value {value} was set by hand, and is in force instead", $"clear it: {clear}");
     }
-
-    private static Advice AsSuperuser(string path) =>
-        Advice.To("Curl", path).With("--curl-method", "PUT").With("--curl-as", "elastic");
 }

@@ -40,7 +40,11 @@ internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
         await stack.RepairAsync(run.Cancellation);
 
         var teardown = new Teardown(stack, Named, run.Progress) { AreNamesChecked = run.Work.Resumed?.Is(Finish) == true };
-        if (teardown.WithoutAStack is { } nothing) return nothing;
+        if (teardown.WithoutAStack is { } nothing)
+        {
+            await ListRemnantsAsync(run, stack.State.Graph, kept: [], "remains");
+            return nothing;
+        }
 
         var plan = await teardown.PlanAsync(run.Cancellation);
         await RequireOneShapeAsync(context, stack.State.Graph, plan, run.Cancellation);
@@ -68,6 +72,10 @@ internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
             // The records go last, because the volumes may be used again until they are gone.
             if (plan.EndsTheCluster) await context.Store.ForgetRecordsAsync(run.Cancellation);
             await run.Work.ForgetAsync();
+
+            var left = stack.State.Graph with { Resources = [.. stack.State.Graph.Resources.IntersectBy(plan.Kept, each => each.Urn)] };
+            var report = await ListRemnantsAsync(run, left, plan.Kept, "remains");
+            foreach (var line in report.HowToDelete()) run.Output.Say(line);
             return outcome;
         }
         catch (Exception e) when (e is TransientPortException or RefusedPortException)
@@ -90,6 +98,7 @@ internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
             Teardown.RequireRights(await context.StackSettingsAsync(run.Cancellation), stack, plan);
             await RequireOneShapeAsync(context, stack, plan, run.Cancellation);
             await NameForeignThingsAsync(run, stack);
+            await ListRemnantsAsync(run, stack, plan.Kept, "would remain");
         }
 
         var summary = $"would delete {plan.Deleted.Count} resources of {run.Settings.ClusterName} and keep {plan.KeptNames.Count}";
@@ -102,11 +111,19 @@ internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
     /// </summary>
     public virtual bool IsConfirmed(DestroyPlan plan, string clusterName, IOutput output)
     {
-        var kept = Words.List(plan.KeptNames, none: "nothing");
+        var kept = Words.List(plan.KeptNames, none: "only what is outside the stack");
         output.Say($"{plan.Deleted.Count} resources of {clusterName} will be deleted. Kept: {kept}.");
 
         var given = Confirm ?? output.Ask($"Type {clusterName} to confirm: ");
         return given == clusterName;
+    }
+
+    private static async Task<RemnantReport> ListRemnantsAsync(CommandRun run, ResourceGraph stack, IReadOnlyList<string> kept, string verb)
+    {
+        var remnants = await new RemnantReader(run.Context, run.Cancellation).ReadAsync(stack, kept);
+        var report = new RemnantReport(run.Settings, remnants);
+        foreach (var line in report.List(verb)) run.Output.Say(line);
+        return report;
     }
 
     private static async Task NameForeignThingsAsync(CommandRun run, ResourceGraph stack)

@@ -236,9 +236,11 @@ internal sealed class CommandRunner : IAsyncDisposable
 
     private async Task RequireFreeLockAsync(CancellationToken interrupt)
     {
-        if (await Context.IsLocalCloudDownAsync(interrupt)) return;
+        if (await Context.FindLocalCloudAsync(interrupt) is not { } running) return;
 
-        var hold = await Context.Lock.HoldAsync(interrupt);
+        // The profile may name another region by now, and the embedded AWS must still be able to stop.
+        using var home = new StageContext(Context.Settings with { Region = running.Region ?? Context.Settings.Region }, Context.PlainClock);
+        var hold = await home.Lock.HoldAsync(interrupt);
         await hold.DisposeAsync();
     }
 

@@ -55,8 +55,9 @@ internal sealed record LocalUpCommand : Command
         var (health, started) = await process.EnsureStartedAsync(LocalCloudProgram.Location, run.Cancellation);
 
         RequireRuntime(given, health, engine);
+        var resolved = ResolvedSettings.Of(here, health);
         await RequireRoomAsync(here, run.Cancellation);
-        run.Results.Settings = ResolvedSettings.Of(here, health) with { LocalKibanaImage = engine.KibanaImage };
+        run.Results.Settings = resolved with { LocalKibanaImage = engine.KibanaImage };
 
         (string, string)[] facts =
         [

@@ -1,6 +1,7 @@
 using Quorum.Applications;
 using Quorum.Clients.Access;
 using Quorum.Cluster;
+using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Running;
@@ -96,10 +97,10 @@ internal abstract record LoginCommand : Command
     private async Task<StageOutcome> ManageAsync(CommandRun run, ProvisionedCluster cluster)
     {
         var superuser = await cluster.ClientAsync(ClusterUse.Admin, run.Cancellation);
+        if (Request.Name is not { } name) return await ListAsync(run, superuser);
+
         var accounts = new ClusterAccounts(cluster.Secrets.Store, cluster.Secrets.Names, superuser);
         var all = await accounts.ListAsync(run.Cancellation);
-        if (Request.Name is not { } name) return List(run.Output, all);
-
         var present = all.FirstOrDefault(account => account.Name == name);
         var wanted = Wanted(name).WithKibana(cluster.Infra.Kibana is not null);
         if (present is not null) RequireOwnName(present, wanted);
@@ -116,8 +117,11 @@ internal abstract record LoginCommand : Command
         return accounts.Keys.AddTo(outcome);
     }
 
-    private StageOutcome List(IOutput output, IReadOnlyList<Account> accounts)
+    private async Task<StageOutcome> ListAsync(CommandRun run, ElasticsearchClient superuser)
     {
+        var users = await superuser.UsersAsync([], run.Cancellation);
+        var access = new IndexAccess(await superuser.DefinitionsAsync("/_security/role", run.Cancellation));
+        var accounts = ClusterAccounts.Of(users);
         foreach (var account in accounts)
         {
             var key = account.Key is { IsWanted: true } ? ", with an API key" : "";
@@ -127,11 +131,24 @@ internal abstract record LoginCommand : Command
                 { Declared: true } => " (declared)",
                 _ => "",
             };
-            output.Say($"{account.Name,-20} {Words.List(account.Roles)}{key}{state}");
+            Show(account.Name, account.Roles, key + state);
         }
+
+        // Elastic's other built-in users are for its own products, and have dozens of patterns.
+        var others = users.Where(user => ClusterAccounts.AccountOf(user) is null)
+            .Where(user => user.Username == "elastic" || user.Metadata["_reserved"] is null)
+            .OrderBy(user => user.Username, StringComparer.Ordinal);
+        run.Output.Say("Quorum's own users, and those that were made by hand:");
+        foreach (var user in others) Show(user.Username, user.Roles, user.Enabled ? "" : " (disabled)");
 
         var outcome = Outcome(changed: false, Words.Count(accounts.Count, "login"));
         return accounts.Count == 0 ? outcome.Advising(Advice.FirstApplication) : outcome;
+
+        void Show(string name, IReadOnlyList<string> roles, string remark)
+        {
+            run.Output.Say($"{name,-20} {Words.List(roles)}{remark}");
+            run.Output.Say($"{"",-20} {access.Describe(roles)}");
+        }
     }
 
     private Account Wanted(string name)

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Quorum.Clients.Elasticsearch;
 using Quorum.Foundation;
+using Quorum.Running;
 using Quorum.Snapshots;
 
 namespace Quorum.Moving;
@@ -109,7 +110,7 @@ internal sealed class AliasPlan
         if (rivals.Count == 0) return null;
 
         var body = new JsonObject { ["actions"] = new JsonArray([.. rivals.Select(index => Action("remove", index, alias, []))]) };
-        var remove = Obstacle.Curl("POST", "/_aliases").With("--curl-body", body.ToJsonString());
+        var remove = Superuser.Curl("POST", "/_aliases").With("--curl-body", body.ToJsonString());
         Remedy remedy = $"if no application needs it there, take it off: {remove}";
         return new(alias, $"this alias of the old cluster is in use here, on {RestoreSelection.Listed(rivals)}", remedy);
     }

@@ -1,4 +1,5 @@
 using Quorum.Foundation;
+using Quorum.Running;
 
 namespace Quorum.Moving;
 
@@ -16,11 +17,7 @@ internal sealed record Obstacle(string Index, string What, Remedy Remedy) : Prob
     public static Remedy AddRoom => $"add nodes or larger volumes and {Advice.Deploy}";
 
     public static Remedy Delete(string index, string api = "") =>
-        $"if nothing that it holds here is needed, delete it here: {Curl("DELETE", $"{api}/{Uri.EscapeDataString(index)}")}";
-
-    /// <summary>The command lacks the word of consent on purpose: Curl asks for it.</summary>
-    public static Advice Curl(string method, string path) =>
-        Advice.To("Curl", path).With("--curl-method", method).With("--curl-as", "elastic");
+        $"if nothing that it holds here is needed, delete it here: {Superuser.Curl("DELETE", $"{api}/{Uri.EscapeDataString(index)}")}";
 
     /// <summary>Chooses the remedy for what Elasticsearch has said about an index that it did not restore.</summary>
     public static Obstacle InWordsOfNode(string index, string said)

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
+using Quorum.Running;
 using Quorum.Snapshots;
 
 namespace Quorum.Moving;
@@ -62,7 +63,7 @@ internal sealed class RoundObstacles(MovePlan plan)
     }
 
     private static Remedy BlockAgain(string index) =>
-        $"put it back: {Obstacle.Curl("PUT", $"/{Uri.EscapeDataString(index)}/_block/write")}";
+        $"put it back: {Superuser.Curl("PUT", $"/{Uri.EscapeDataString(index)}/_block/write")}";
 
     private IEnumerable<Obstacle> MisfitsOf(IndexSettings old)
     {

@@ -11,15 +11,18 @@ namespace Quorum.Snapshots;
 
 /// <summary>Takes a snapshot of everything now in each repository, and waits until it is complete.</summary>
 /// <param name="SnapshotChecksums">Notes checksums in the snapshot, for a restore to compare with.</param>
-internal sealed record SnapshotCommand(bool SnapshotChecksums) : Command
+/// <param name="SnapshotList">Lists the snapshots, and takes none.</param>
+internal sealed record SnapshotCommand(bool SnapshotChecksums, bool SnapshotList = false) : Command
 {
-    public override Effect Effect => Effect.ChangesCluster;
+    public override Effect Effect => SnapshotList ? Effect.Reads : Effect.ChangesCluster;
 
     /// <summary>A snapshot that failed has left the cluster as it was.</summary>
     public override Task<bool> LeavesWorkAsync(CommandRun run, Exception failure) => Task.FromResult(false);
 
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {
+        if (SnapshotList) return await ListAsync(run);
+
         var cluster = await run.ClusterAsync();
         var repositories = await cluster.RepositoriesAsync(ClusterUse.Deploy, run.Cancellation);
         var outcome = await TakeAsync(run, cluster, repositories[0]);
@@ -30,6 +33,14 @@ internal sealed record SnapshotCommand(bool SnapshotChecksums) : Command
         var second = await TakeAsync(run, cluster, backup);
         return (outcome with { Summary = $"{outcome.Summary}; {second.Summary}" })
             .With([.. second.Facts.Select(fact => KeyValuePair.Create($"Backup's {fact.Key.ToLowerInvariant()}", fact.Value))]);
+    }
+
+    private async Task<StageOutcome> ListAsync(CommandRun run)
+    {
+        var cluster = await run.ClusterAsync();
+        var client = await cluster.ClientAsync(ClusterUse.Smoke, run.Cancellation);
+        var warnings = await new SnapshotListing(run, client).PrintAsync();
+        return StageOutcome.Unchanged(Name, "listed the snapshots; they share files, so their sizes do not add up").Warn(warnings);
     }
 
     private async Task<StageOutcome> TakeAsync(CommandRun run, ProvisionedCluster cluster, ClusterSnapshots snapshots)
@@ -55,7 +66,8 @@ internal sealed record SnapshotCommand(bool SnapshotChecksums) : Command
             ("Version", taken.Version));
     }
 
-    public override Task<StageOutcome> PreviewAsync(CommandRun run) => Task.FromResult(Preview(run.Settings));
+    public override Task<StageOutcome> PreviewAsync(CommandRun run) =>
+        SnapshotList ? ListAsync(run) : Task.FromResult(Preview(run.Settings));
 
     public StageOutcome Preview(QuorumSettings settings) => StageOutcome.Planned(
         Name,

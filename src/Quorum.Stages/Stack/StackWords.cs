@@ -47,7 +47,7 @@ internal static class StackWords
             $"The cluster of the profile {profile} was destroyed. Destroy kept "
                 + $"{Words.Count(kept.Count, "resource")}, which on AWS would still cost money: {Words.List(kept)}.",
             $"{Advice.Deploy} starts the cluster, with the data that was kept\n"
-                + $"to delete that data too, see Tear-down in {Advice.Docs("getting-to-aws")}");
+                + $"to delete that data too, see {Advice.Docs("tear-down")}");
     }
 
     private static string Describe(StackPlan plan, Func<string, string> verb) => plan switch

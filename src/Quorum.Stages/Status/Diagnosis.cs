@@ -261,7 +261,27 @@ internal static class Diagnosis
 
         var first = seen.Unassigned[0];
         var what = $"copies of {Listed(first.Shards)} have no node";
-        return new("unassigned", what, first.Why, $"if that lasts, correct it; {Advice.Status}", "red");
+        var (why, remedy) = Explain(first, seen);
+        return new("unassigned", what, why, remedy, "red");
+    }
+
+    private static (string Why, Remedy Remedy) Explain(UnassignedShards shards, Symptoms seen)
+    {
+        // A replica that waits for a missing node is not one too many, and the last replica is never given up.
+        if (shards.MostCopies is > 1 and var nodes && seen.Slots.All(slot => slot.State == SlotState.In))
+        {
+            var lower = Superuser.Curl("PUT", $"/{Uri.EscapeDataString(shards.Index)}/_settings")
+                .With("--curl-body", $$"""{"index.number_of_replicas":{{nodes - 1}}}""")
+                .With("--confirm", seen.ClusterName);
+            Remedy remedy = $"lower the number of replicas, also in its template: {lower}";
+            return ($"{shards.Index} has more replicas than fit: each of its {nodes} nodes has a copy already", remedy);
+        }
+
+        var retry = Superuser.Curl("POST", "'/_cluster/reroute?retry_failed&filter_path=acknowledged'").With("--confirm", seen.ClusterName);
+        var explain = Advice.To("Curl", "/_cluster/allocation/explain");
+        Remedy fix = $"fix the cause of the failures, and retry: {retry}";
+        Remedy wait = $"{WaitAndLook}; if it lasts, this names the setting or limit on each node: {explain}";
+        return (shards.Why, shards.IsGivenUp ? fix : wait);
     }
 
     private static DiagnosedProblem? Rotating(Symptoms seen)

@@ -247,9 +247,9 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
         string[] shards = [.. index.Select(copy => copy.ShardName)];
         try
         {
-            var (isLost, why) = await client.DiagnoseAsync(index.First(), cancellation);
+            var (isLost, why, isGivenUp, mostCopies) = await client.DiagnoseAsync(index.First(), cancellation);
             var outdated = isLost ? await OutdatedAsync(index, cancellation) : [];
-            return new UnassignedShards(index.Key, shards, isLost, why) { Outdated = outdated };
+            return new(index.Key, shards, isLost, why) { Outdated = outdated, IsGivenUp = isGivenUp, MostCopies = mostCopies };
         }
         catch (ElasticsearchException unread)
         {

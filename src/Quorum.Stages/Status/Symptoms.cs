@@ -77,6 +77,12 @@ internal sealed record UnassignedShards(string Index, IReadOnlyList<string> Shar
     /// <summary>Says for each lost shard with an outdated copy where that is.</summary>
     public IReadOnlyList<string> Outdated { get; init; } = [];
 
+    /// <summary>Elasticsearch no longer retries these copies.</summary>
+    public bool IsGivenUp { get; init; }
+
+    /// <summary>How many copies of a shard fit; null unless the index wants more.</summary>
+    public int? MostCopies { get; init; }
+
     /// <summary>True for the index that holds the users and roles.</summary>
     public bool IsSecurityIndex => IsSecurity(Index);
 

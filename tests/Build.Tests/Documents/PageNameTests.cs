@@ -10,7 +10,7 @@ public sealed class PageNameTests
     private const string NotInTheRepository = @"^(artifacts|cluster|config|\.nuke/temp|images/kibana|state|moved|keystore|ilm|roles|ingest"
         + @"|component-templates|index-templates|slm|synonyms|scripts|CLUSTER)/|\.lock\.json$|^\.nuke/parameters\.(second|restored)\.json$"
         + @"|^\.nuke/packages$|^((container|policy|settings(\.prod)?)\.json|(users(\.prod)?|ops-search-deploy|filebeat|prometheus)\.yml)$"
-        + @"|^(hello\.cs|Hello\.java|NAME\.txt|month\.production\.json)$|elasticsearch\.staging\.yml$";
+        + @"|^(hello\.cs|Hello\.java|NAME\.txt|month\.production\.json)$|elasticsearch\.staging\.yml$|/heap\.options$";
 
     /// <summary>The changelog tells of things that are gone.</summary>
     private static readonly Page[] Pages = [.. Page.All.Where(page => page.Name != "CHANGELOG.md")];

@@ -54,6 +54,6 @@ internal static class TaggedInstances
     public static bool IsAttached(this Volume volume) => volume.Attachments?.Exists(each => each.State?.Value != "detached") == true;
 
     // A robot may copy an instance's tags to all its volumes.
-    private static bool CameWithItsInstance(Volume volume) =>
+    public static bool CameWithItsInstance(Volume volume) =>
         volume.Attachments is [{ Device: RootDevice } or { DeleteOnTermination: true, Device: not DataDevice }, ..];
 }

@@ -91,7 +91,14 @@ public sealed record PendingTask(string Source, TimeSpan InQueue);
 /// <summary>Public from 8.7 on.</summary>
 public sealed record HealthReport(IReadOnlyDictionary<string, HealthIndicator> Indicators);
 
-public sealed record HealthIndicator(HealthStatus Status, string? Symptom = null);
+public sealed record HealthIndicator(HealthStatus Status, string? Symptom = null)
+{
+    /// <summary>Only a verbose report has it.</summary>
+    [JsonInclude]
+    internal IReadOnlyList<Explanation>? Diagnosis { get; init; }
+
+    internal sealed record Explanation(string? Cause = null);
+}
 
 /// <summary>One certificate a node uses, from <c>GET /_ssl/certificates</c>.</summary>
 public sealed record CertificateInfo(string Path, bool HasPrivateKey, DateTimeOffset Expiry)

@@ -19,6 +19,10 @@ public sealed record LocalCloudHealth(
     /// <summary>Of the Docker engine that runs the tasks, e.g. <c>linux/arm64</c>; null when they are simulated.</summary>
     [JsonInclude]
     internal string? Platform { get; init; }
+
+    /// <summary>The one region that it serves; null until the first write.</summary>
+    [JsonInclude]
+    internal string? Region { get; init; }
 }
 
 public sealed record ProgramModule(string Name, Guid Id);

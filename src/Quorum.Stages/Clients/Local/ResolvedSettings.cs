@@ -1,3 +1,4 @@
+using Quorum.Foundation;
 using Quorum.Local;
 using Quorum.Settings;
 
@@ -9,8 +10,18 @@ namespace Quorum.Clients.Local;
 /// </summary>
 internal static class ResolvedSettings
 {
+    /// <exception cref="StageException">The embedded AWS serves another region, and would refuse every call.</exception>
     public static QuorumSettings Of(QuorumSettings given, LocalCloudHealth health)
     {
+        if (health.Region is { } region && region != given.Region)
+        {
+            throw new StageException(
+                $"The local cluster is in {region}, but DeployRegion is now {given.Region}. A cluster cannot change its region.",
+                $"to keep it, set DeployRegion to {region} in {ParameterFile.For(given.Profile)}, "
+                    + $"or add the option: {Advice.Again.With("--deploy-region", region)}\n"
+                    + $"or delete it with all its data: {Advice.Forget}, then {Advice.Deploy}");
+        }
+
         var baseImage = string.IsNullOrEmpty(health.BaseImage) ? given.BaseImage : health.BaseImage;
         return given.OnEngineOf(health.Platform) with { LocalRuntime = health.Runtime, BaseImage = baseImage };
     }

@@ -71,8 +71,10 @@ public sealed record SecretNames(string Path, string ClusterName)
     /// The CA's certificate and private key, PEM, in one parameter. Not below <see cref="Path"/>: roles that can read the slots' secrets
     /// must not be able to issue certificates.
     /// </summary>
-    public string CurrentCa => $"/quorum-ca/{ClusterName}/current";
+    public string CurrentCa => $"{CaPath}/current";
 
     /// <summary>The new CA during a rotation.</summary>
-    public string NextCa => $"/quorum-ca/{ClusterName}/next";
+    public string NextCa => $"{CaPath}/next";
+
+    internal string CaPath => $"/quorum-ca/{ClusterName}";
 }

@@ -99,14 +99,29 @@ public sealed class ImageRetention(IAmazonECR ecr, string repository)
             .Select(each => each.Tag),
     ];
 
+    /// <summary>
+    /// Returns a cluster's own <c>keep-</c> tags. The repository counts as shared unless it has some, and all other tags are those
+    /// that come with a push.
+    /// </summary>
+    internal static (List<string> Own, bool IsShared) ShareOf(string cluster, List<string> tags)
+    {
+        string[] ofAPush = [LifecyclePolicy.ContentPrefix, LifecyclePolicy.PartPrefix, EcrRepository.MutableFilter.TrimEnd('*')];
+        var own = tags.FindAll(tag => tag.StartsWith(LifecyclePolicy.KeepPrefix, StringComparison.Ordinal) && ClusterOf(tag) == cluster);
+        var foreign = tags.Except(own).Where(tag => !ofAPush.Any(prefix => tag.StartsWith(prefix, StringComparison.Ordinal)));
+        return (own, IsShared: own.Count == 0 || foreign.Any());
+    }
+
     private static string? ClusterOf(string tag) => tag.Split(ClusterMark) is [_, var cluster] ? cluster : null;
 
     private static IEnumerable<string> KeepTags(ImageDetail image) =>
         (image.ImageTags ?? []).Where(tag => tag.StartsWith(LifecyclePolicy.KeepPrefix, StringComparison.Ordinal));
 
-    private async Task<IReadOnlyList<ImageDetail>> KeptAsync(CancellationToken cancellation)
+    private async Task<IReadOnlyList<ImageDetail>> KeptAsync(CancellationToken cancellation) =>
+        (await TaggedAsync(cancellation)).FindAll(image => KeepTags(image).Any());
+
+    internal async Task<List<ImageDetail>> TaggedAsync(CancellationToken cancellation)
     {
-        var kept = new List<ImageDetail>();
+        var tagged = new List<ImageDetail>();
         var request = new DescribeImagesRequest
         {
             RepositoryName = repository,
@@ -116,10 +131,10 @@ public sealed class ImageRetention(IAmazonECR ecr, string repository)
         do
         {
             var page = await ecr.DescribeImagesAsync(request, cancellation);
-            kept.AddRange((page.ImageDetails ?? []).Where(image => KeepTags(image).Any()));
+            tagged.AddRange(page.ImageDetails ?? []);
             request.NextToken = page.NextToken;
         }
         while (request.NextToken is not null);
-        return kept;
+        return tagged;
     }
 }

@@ -10,7 +10,7 @@ namespace Quorum.Provisioning;
 public sealed record DestroyPlan(IReadOnlyList<string> Kept, IReadOnlyList<string> Unprotected, IReadOnlyList<string> Deleted)
 {
     /// <summary>GitHub's provider too: there is one in an account, and another cluster's workflows may log in by it.</summary>
-    private static readonly string[] KeptTypes = [AwsTypes.Volume, AwsTypes.Bucket, AwsTypes.Key, AwsTypes.GitHubProvider];
+    internal static readonly string[] KeptTypes = [AwsTypes.Volume, AwsTypes.Bucket, AwsTypes.Key, AwsTypes.GitHubProvider];
 
     /// <summary>No volume of a master-eligible slot is left: the next cluster of this name is a new one.</summary>
     public bool EndsTheCluster { get; private init; }

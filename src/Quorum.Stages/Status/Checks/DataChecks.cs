@@ -18,11 +18,10 @@ internal static class DataChecks
     public static SmokeCheck[] All =>
     [
         new("health-green",
-            "GET /_cluster/allocation/explain says why a copy is not assigned; red: a primary is missing, see the runbook \"red\"; yellow "
-                + "right after a roll: wait",
+            $"{Advice.Status} says why a copy is not assigned, and what to do. If the cluster is yellow right after a roll, wait",
             (seen, _) => seen.Health.Judge(health => Green(health, seen.Shards.Value ?? []))),
         new("copies-in-two-zones",
-            "Give the index at least one replica (PUT /<index>/_settings {\"index.number_of_replicas\": 1}), or accept it with "
+            $"Give the index at least one replica ({Advice.Docs("replicas")}), or accept it with "
                 + "zero-replicas in the profile's SkipRules; with replicas: allocation awareness on zone must be set on every node. "
                 + $"Then {Advice.Status}",
             (seen, expected) => seen.Nodes.Judge(_ => seen.Shards.Judge(copies => TwoZones(copies, seen, expected))))

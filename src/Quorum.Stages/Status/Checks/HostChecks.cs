@@ -3,6 +3,7 @@ using System.Net;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Rollout;
+using Quorum.Running;
 using Quorum.Smoke;
 using static Quorum.Smoke.Finding;
 using Finding = Quorum.Smoke.Finding;
@@ -42,7 +43,7 @@ internal static class HostChecks
                 ? Expiry(seen)
                 : Skip("the cluster is reached by plain HTTP")) { Settles = seen => seen.Certificates.Error is not null },
         new("snapshot-age",
-            $"{Advice.Snapshot} registers the repository, takes and verifies one now; GET /_slm/policy says why the scheduled one failed",
+            $"{Advice.Snapshot} registers the repository, takes and verifies one now; {WhySnapshotsFail}",
             (seen, expected) => seen.Repositories.Judge(repositories => repositories.Count == 0
                 ? Fail("no snapshot repository is registered")
                 : seen.Snapshots.Judge(_ => InTime(SnapshotAge.Of(seen, expected.Snapshots)))))
@@ -50,19 +51,41 @@ internal static class HostChecks
             Settles = seen => seen.Repositories.Error is not null || seen.Snapshots.Error is not null || seen.UnreadRepositories.Count > 0,
         },
         new("health-report",
-            "GET /_health_report/<indicator> gives impacts and a diagnosis for each indicator",
+            $"{Advice.To("Curl", "/_health_report")} shows the whole report",
             (seen, _) => seen.HealthReport.Judge(report => Of(
-                [
-                    .. Bad(report).Where(pair => !IsOnlyForNewShards(pair, seen)).OrderBy(pair => pair.Key, StringComparer.Ordinal)
-                        .Select(pair => $"{pair.Key} {pair.Value.Status.ToString().ToLowerInvariant()}: {pair.Value.Symptom}"),
-                ],
+                [.. Failing(report, seen).Select(pair => Describe(pair.Key, pair.Value))],
                 $"{report.Indicators.Count} indicators, none yellow or red{(Bad(report).Any() ? " but for new shards" : "")}")))
         {
             // Only a person can fix a full disk or a failing policy.
             Settles = seen => seen.HealthReport.Value is not { } report
                 || Bad(report).Any(pair => pair.Key is not ("disk" or "slm" or "ilm" or "repository_integrity")),
+            BetterRemedy = (seen, expected) => seen.HealthReport.Value is { } report && Failing(report, seen) is [_, ..] failing
+                ? string.Join("; ", failing.Select(pair => RemedyFor(pair.Key, pair.Value, expected.ClusterName)).Distinct())
+                : null,
         },
     ];
+
+    private static string WhySnapshotsFail => $"{Advice.To("Curl", "/_slm/policy")} says why the scheduled snapshot failed";
+
+    private static List<KeyValuePair<string, HealthIndicator>> Failing(HealthReport report, SmokeObservation seen) =>
+        [.. Bad(report).Where(pair => !IsOnlyForNewShards(pair, seen)).OrderBy(pair => pair.Key, StringComparer.Ordinal)];
+
+    private static string Describe(string name, HealthIndicator indicator)
+    {
+        var causes = (indicator.Diagnosis ?? []).Select(diagnosis => $" (cause: {diagnosis.Cause?.ReplaceLineEndings(" ")})");
+        return $"{name} {indicator.Status.ToString().ToLowerInvariant()}: {indicator.Symptom}{string.Concat(causes)}";
+    }
+
+    private static string RemedyFor(string name, HealthIndicator indicator, string cluster) => name switch
+    {
+        "slm" or "ilm" when indicator.Symptom?.Contains("not running", StringComparison.Ordinal) == true =>
+            $"unless {name} was stopped on purpose, start it: {Superuser.Curl("POST", $"/_{name}/start").With("--confirm", cluster)}",
+        "slm" => WhySnapshotsFail,
+        "shards_availability" or "disk" => $"{Advice.Status} names the shards or disks, and the command that fixes them",
+        "master_is_stable" => $"{Advice.Logs} shows why the masters change or cannot be elected",
+        "shards_capacity" => $"delete indices that you no longer need, or add data nodes: {Advice.Docs("reshape")}",
+        _ => $"{Advice.To("Curl", $"/_health_report/{name}")} names what is affected, and what Elasticsearch advises",
+    };
 
     private static Finding MemoryLocked(IReadOnlyList<NodeInfo> nodes)
     {

@@ -134,8 +134,22 @@ public sealed partial class ElasticsearchClient
     }
 
     /// <returns>Null before 8.7.</returns>
-    public Task<HealthReport?> HealthReportAsync(CancellationToken cancellation) =>
-        GetIfKnownAsync<HealthReport>("/_health_report?verbose=false", cancellation);
+    public async Task<HealthReport?> HealthReportAsync(CancellationToken cancellation)
+    {
+        if (await GetIfKnownAsync<HealthReport>("/_health_report?verbose=false", cancellation) is not { } brief) return null;
+
+        // The causes are read only where needed. Those of the shards are expensive for the master, and Status explains them itself.
+        var indicators = brief.Indicators.ToDictionary();
+        foreach (var (name, indicator) in brief.Indicators)
+        {
+            if (name == "shards_availability" || indicator.Status is not (HealthStatus.Yellow or HealthStatus.Red)) continue;
+
+            var verbose = await GetIfKnownAsync<HealthReport>($"/_health_report/{Escape(name)}", cancellation);
+            indicators[name] = verbose?.Indicators.GetValueOrDefault(name) ?? indicator;
+        }
+
+        return new(indicators);
+    }
 
     /// <summary>Certificates of the node that answers.</summary>
     /// <returns>Null when this Elasticsearch does not have the call.</returns>

@@ -1,18 +1,19 @@
 using System.Text.Json.Nodes;
+using Quorum.Clients.Elasticsearch;
 
 namespace Quorum.Elasticsearch;
 
 // This part explains why a copy of a shard has no node.
 public sealed partial class ElasticsearchClient
 {
-    /// <returns>Whether no node has the shard's data, and Elasticsearch's most telling reason.</returns>
-    internal async Task<(bool IsLost, string Why)> DiagnoseAsync(ShardCopy copy, CancellationToken cancellation)
+    internal async Task<CopyDiagnosis> DiagnoseAsync(ShardCopy copy, CancellationToken cancellation)
     {
         var said = await ExplainAsync(copy.Index, copy.Shard, copy.Primary, cancellation);
         var canAllocate = $"{said["can_allocate"]}";
+        var nodes = said["node_allocation_decisions"] as JsonArray ?? [];
 
         // Every node that has a copy refuses a second one. That explains nothing, so it comes last.
-        var refusals = from node in said["node_allocation_decisions"] as JsonArray ?? []
+        var refusals = from node in nodes
                        from decider in node["deciders"] as JsonArray ?? []
                        where canAllocate == "no" && $"{decider["decision"]}" == "NO"
                        orderby $"{decider["decider"]}" == "same_shard"
@@ -20,6 +21,14 @@ public sealed partial class ElasticsearchClient
         var reason = refusals.FirstOrDefault() ?? said["allocate_explanation"] ?? "it is being assigned";
         var firstLine = $"{reason}".Split('\n')[0];
 
-        return (IsLost: canAllocate == "no_valid_shard_copy", firstLine);
+        var inTier = nodes.Where(node => !Refuses(node, "data_tier")).ToList();
+        return new(
+            IsLost: canAllocate == "no_valid_shard_copy",
+            firstLine,
+            IsGivenUp: nodes.Any(node => Refuses(node, "max_retry")),
+            MostCopies: inTier.Count > 0 && inTier.TrueForAll(node => Refuses(node, "same_shard")) ? inTier.Count : null);
+
+        static bool Refuses(JsonNode? node, string decider) =>
+            (node?["deciders"] as JsonArray ?? []).Any(each => $"{each?["decider"]}" == decider && $"{each?["decision"]}" == "NO");
     }
 }

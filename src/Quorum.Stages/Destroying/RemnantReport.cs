@@ -1,0 +1,57 @@
+using Quorum.Foundation;
+using Quorum.Infra.Config;
+using Quorum.Settings;
+
+namespace Quorum.Destroying;
+
+/// <summary>Says what remains of a cluster, what it costs, and how to delete it.</summary>
+internal sealed class RemnantReport(QuorumSettings settings, List<Remnant> remnants)
+{
+    private bool IsLocal => settings.Cloud == CloudKind.Local;
+
+    private BackupBucket? Bucket => settings.Infra.Snapshots.Bucket;
+
+    /// <summary>Matches the folders that this cluster's role could write to, and no others.</summary>
+    private string BackupPattern => BackupBucket.FolderStart(settings.ClusterName, settings.AccountId, settings.Region) + "*";
+
+    public IEnumerable<string> List(string verb)
+    {
+        yield return $"What {verb} of {settings.ClusterName}:";
+        foreach (var remnant in remnants) yield return $"  {remnant.What}: {remnant.Price}";
+        if (Bucket is { } bucket) yield return $"  any backups in s3://{bucket.Name}/{BackupPattern}: {RemnantReader.PriceOfS3}";
+
+        yield return "  any task definitions in ECS: free";
+        if (IsLocal) yield break;
+
+        if (settings.Infra.ContainerInsights)
+            yield return $"  any log group under /aws/ecs/containerinsights/{settings.EcsClusterName}/: free once its events have expired";
+        yield return "  the bucket and the key of Pulumi's state, which other clusters may use: about 1 USD a month for a KMS key";
+    }
+
+    /// <summary>Destroy also switches a cluster off for the night, so there is no command while any data is kept.</summary>
+    public IEnumerable<string> HowToDelete() => remnants.Exists(remnant => remnant.KeepsData)
+        ? [$"Keep all of this if you want to deploy the cluster again. Otherwise, see {Advice.Docs("tear-down")}"]
+        : [.. HowToDeleteTheRest(), .. HowToDeleteTheBackups()];
+
+    private string[] HowToDeleteTheRest()
+    {
+        // The AWS CLI would reach a real account, which may have a cluster of the same name.
+        if (IsLocal) return ["No data is kept. To delete the embedded AWS with all that it has:", $"  {Advice.Forget}"];
+
+        var commands = remnants.SelectMany(remnant => remnant.Deletions).Select(command => $"  {command} --region {settings.Region}");
+        return [$"No data is kept. To delete this cluster's own things, run these now in the account {settings.AccountId}:", .. commands];
+    }
+
+    private string[] HowToDeleteTheBackups()
+    {
+        if (Bucket is not { } bucket) return [];
+
+        var localBucket = Path.GetRelativePath(settings.Root, Path.Combine(settings.LocalBackupFolder, bucket.Name));
+        var filter = $"--exclude '*' --include '{Path.GetFileName(BackupPattern)}'";
+        var command = IsLocal
+            ? $"rm -r {localBucket}/{BackupPattern}"
+            : $"aws s3 rm s3://{bucket.Name}/{settings.ClusterName}/ --recursive {filter} --region {bucket.Region}";
+        const string warning = "The backups are the last copy of the data. Only if nobody will ever need it, run as the bucket's owner:";
+        return ["", warning, $"  {command}"];
+    }
+}

@@ -1,0 +1,39 @@
+using System.IO.Enumeration;
+using System.Text.Json.Nodes;
+using Quorum.Foundation;
+
+namespace Quorum.Logins;
+
+/// <summary>Says in which indices some roles may read and write documents.</summary>
+/// <param name="definitions">All roles as the cluster has them, so a change by hand shows too.</param>
+internal sealed class IndexAccess(JsonNode? definitions)
+{
+    private static readonly string[] Reading = ["all", "read"], Writing = ["all", "write", "index", "create", "create_doc", "delete"];
+
+    public string Describe(IReadOnlyList<string> roles)
+    {
+        var text = $"reads {Patterns(roles, Reading, "indices:data/read/")}; writes {Patterns(roles, Writing, "indices:data/write/")}";
+        var others = roles.SelectMany(role => Texts(definitions?[role]?["run_as"])).ToList();
+        if (others.Count > 0) text += $"; may run as {Words.List(others)}";
+
+        var unknown = roles.Where(role => definitions?[role] is null).ToList();
+        return unknown.Count == 0 ? text : $"{text}; the cluster lists no role {Words.List(unknown)}";
+    }
+
+    private string Patterns(IReadOnlyList<string> roles, string[] named, string actions)
+    {
+        var patterns = from role in roles
+                       from entry in definitions?[role]?["indices"] as JsonArray ?? []
+                       where Texts(entry["privileges"]).Any(Allows)
+                       from pattern in Texts(entry["names"])
+                       select pattern;
+        return Words.List(patterns.Distinct(), none: "nothing");
+
+        // An action stands for all that begin like it, so it may be narrower or wider than these actions.
+        bool Allows(string privilege) => named.Contains(privilege)
+            || privilege.StartsWith(actions, StringComparison.Ordinal)
+            || FileSystemName.MatchesSimpleExpression($"{privilege}*", actions);
+    }
+
+    private static IEnumerable<string> Texts(JsonNode? list) => (list as JsonArray ?? []).Select(item => $"{item}");
+}

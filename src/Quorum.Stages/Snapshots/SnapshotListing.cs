@@ -1,0 +1,64 @@
+using System.Net;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Running;
+
+namespace Quorum.Snapshots;
+
+/// <summary>Prints the snapshots of every registered repository, the newest first.</summary>
+internal sealed class SnapshotListing(CommandRun run, ElasticsearchClient client)
+{
+    /// <summary>A size takes a request whose answer describes every index, so only the newest snapshots get one.</summary>
+    private const int MostSizes = 20;
+
+    /// <returns>A warning for each repository that could not be read.</returns>
+    public async Task<List<Problem>> PrintAsync()
+    {
+        var warnings = new List<Problem>();
+        var repositories = await client.RepositoriesAsync(run.Cancellation);
+        if (repositories.Count == 0) warnings.Add(Problem.Warning("no snapshot repository is registered", Advice.Snapshot));
+        foreach (var repository in repositories.Select(each => each.Name).Order(StringComparer.Ordinal))
+        {
+            try
+            {
+                await PrintAsync(repository);
+            }
+            catch (ElasticsearchException unread)
+            {
+                warnings.Add(Problem.Warning($"the repository {repository} could not be read: {unread.Message}", Advice.Verify));
+            }
+        }
+
+        return warnings;
+    }
+
+    private async Task PrintAsync(string repository)
+    {
+        var heads = client.SnapshotHeadsAsync(repository, ElasticsearchClient.AllSnapshots, run.Cancellation);
+        var snapshots = await heads.ToListAsync(run.Cancellation);
+        var note = snapshots.Count > MostSizes ? $", with the sizes of the newest {MostSizes}" : "";
+        run.Output.Say($"{repository}: {Words.Count(snapshots.Count, "snapshot")}{note}");
+
+        var now = run.Context.Clock.Now;
+        foreach (var (place, snapshot) in snapshots.Index())
+        {
+            var started = snapshot.Started ?? now;
+            var size = place < MostSizes && !snapshot.IsRunning ? await SizeAsync(snapshot) : "";
+            var when = $"{Durations.Day(started)}  {Durations.Text(now - started),9} ago";
+            run.Output.Say($"  {when}  {snapshot.State,-11} {size,10}  {snapshot.Snapshot}");
+        }
+    }
+
+    private async Task<string> SizeAsync(SnapshotInfo snapshot)
+    {
+        try
+        {
+            var contents = await client.SnapshotContentsAsync(snapshot.Repository, snapshot.Snapshot, run.Cancellation);
+            return Words.Size(contents.SelectMany(content => content.IndexDetails.Values).Sum(index => index.SizeInBytes));
+        }
+        catch (ElasticsearchException gone) when (gone.Status == HttpStatusCode.NotFound)
+        {
+            return "deleted";
+        }
+    }
+}

@@ -1,0 +1,24 @@
+using Quorum.Registry;
+
+namespace Quorum.Tests.Guards;
+
+/// <summary>Destroy prints the deletion of a repository only when its tags show that nobody else uses it.</summary>
+public sealed class SharedRepositoryTests
+{
+    private const string Own = "keep-quorum-1_for_books";
+
+    [Theory]
+    [InlineData($"{Own} quorum-1 part-1 sha256-1.sbom", false)]
+    [InlineData($"{Own} keep-quorum-1_for_books-2", true)]
+    [InlineData($"{Own} keep-quorum-1_for_book", true)]
+    [InlineData($"{Own} keep-quorum-2", true)]
+    [InlineData($"{Own} app_for_books", true)]
+    [InlineData("quorum-1", true)]
+    public void Repository_WithTheseTags_IsSharedUnlessOnlyThisClusterKeepsImages(string tags, bool isShared)
+    {
+        var share = ImageRetention.ShareOf("books", [.. tags.Split(' ')]);
+
+        Assert.Equal(isShared, share.IsShared);
+        Assert.Equal(tags.Split(' ').Intersect([Own]), share.Own);
+    }
+}

@@ -1,0 +1,116 @@
+using Quorum.Stories.Snapshots;
+
+namespace Quorum.Stories.Status;
+
+/// <summary>What people ask about a running cluster. Each answer is readable, and its command helps.</summary>
+public sealed class QuestionTests : Story
+{
+    internal override Shape Shape => BackedUp.Shape;
+
+    [Fact]
+    public async Task SnapshotList_OfTwoRepositories_ShowsAgeAndSizeAndTakesNone()
+    {
+        await Lab.FillAsync("notes", Lab.BookCount, replicas: 1);
+        await Lab.MustAsync("Snapshot");
+        var own = await Lab.SnapshotNamesAsync(BackedUp.Own);
+
+        var listed = (await Lab.MustAsync("Snapshot --snapshot-list")).Output;
+
+        Assert.All(own.Concat(await Lab.SnapshotNamesAsync(BackedUp.Backup)), name => Assert.Contains(name, listed));
+        Assert.Matches(@"quorum-backup: \d+ snapshots\n.* UTC .* ago +SUCCESS +[1-9]\d* [KM]iB +quorum-manual-", listed);
+        Assert.Contains(own[^1], (await Lab.MustAsync("Snapshot --snapshot-list --dry-run")).Output);
+        Assert.Equal(own, await Lab.SnapshotNamesAsync(BackedUp.Own));
+    }
+
+    [Theory]
+    [InlineData("Application")]
+    [InlineData("Reader")]
+    public async Task Logins_WithoutAName_SayWhoMayReadAndWriteWhat(string target)
+    {
+        await Lab.MustAsync("Application --application-name shop");
+        await Lab.MustAsync("Reader --reader-name ann --reader-indices shop-*");
+        await Lab.MustAsync("Shipper --shipper-name beats --shipper-indices logs-*");
+        await Lab.SendAsync("PUT", "/_security/role/audit", """{"indices":[{"names":["pay-*"],"privileges":["indices:data/read/get"]}]}""");
+        await Lab.SendAsync("PUT", "/_security/user/eve", """{"password":"not-a-secret","roles":["audit","gone"]}""");
+
+        var listed = (await Lab.MustAsync(target)).Output;
+
+        Assert.Matches(@"shop .*\n +reads shop, shop-\*; writes shop, shop-\*\n", listed);
+        Assert.Matches(@"ann .*\n +reads shop-\*; writes nothing\n", listed);
+        Assert.Matches(@"beats .*\n +reads nothing; writes logs-\*", listed);
+        Assert.Matches(@"eve .*\n +reads pay-\*; writes nothing; .*gone\n", listed);
+        Assert.Matches(@"elastic .*\n +reads \*; writes \*", listed);
+        Assert.Matches(@"quorum-drill-a .*\n +reads \*; writes nothing\n", listed);
+    }
+
+    [Fact]
+    public async Task Status_WithThreeReplicasOnThreeNodes_SaysWhyAndItsCommandMakesItGreen()
+    {
+        await Lab.FillAsync("notes", documents: 1, replicas: 2);
+        await Lab.SendAsync("PUT", "/notes/_settings", """{"index.number_of_replicas":3}""");
+
+        var status = (await Lab.RunAsync("Status")).Output;
+
+        Assert.Contains("notes has more replicas than fit: each of its 3 nodes has a copy already", status);
+        await Lab.MustAsync(PrintedAdvice.First(status)!.Commands[0]);
+        await Lab.UntilAsync(Lab.IsWhole);
+        Assert.Equal(3 * Lab.Shards, await Lab.StartedCopiesAsync("notes"));
+    }
+
+    [Fact]
+    public async Task Status_WithAllocationSwitchedOff_DoesNotAdviseFewerReplicas()
+    {
+        await Lab.FillAsync("notes", documents: 1, replicas: 1);
+        await Lab.SendAsync("PUT", "/notes/_settings", """{"index.number_of_replicas":2,"index.routing.allocation.enable":"none"}""");
+
+        var status = (await Lab.RunAsync("Status")).Output;
+
+        Assert.DoesNotContain("number_of_replicas", status);
+        var explain = Assert.Single(PrintedAdvice.AllCommands(status), command => command[0] == "Curl");
+        Assert.Contains("routing.allocation.enable", (await Lab.MustAsync(explain)).Output);
+    }
+
+    [Fact]
+    public async Task Smoke_WithABadHealthReport_SaysTheCauseAndItsCommandFixesIt()
+    {
+        await Lab.SendAsync("POST", "/_slm/stop");
+
+        var smoke = (await Lab.RunAsync("Smoke")).Output;
+
+        Assert.Contains("Snapshot Lifecycle Management is stopped", smoke);
+        await Lab.MustAsync(PrintedAdvice.AllCommands(smoke).First(command => command[0] == "Curl"));
+        await Lab.MustAsync("Smoke");
+    }
+
+    [Theory]
+    [InlineData("Status")]
+    [InlineData("Plan")]
+    [InlineData("Deploy")]
+    [InlineData("Deploy --dry-run")]
+    [InlineData("Destroy --dry-run")]
+    [InlineData("Snapshot")]
+    public async Task Command_AfterTheLocalRegionChanged_NamesBothRegionsAndHowToKeepTheCluster(string command)
+    {
+        Lab.Set("DeployRegion", "eu-west-1");
+
+        var run = await Lab.RunAsync(command);
+
+        Assert.False(run.Succeeded, run.Output);
+        Assert.Contains("is in eu-central-1, but DeployRegion is now eu-west-1", run.Output);
+        PrintedAdvice.First(run.Output)!.Edit(Lab);
+        await Lab.MustAsync("Status");
+    }
+
+    [Theory]
+    [InlineData("DeployRegion", "eu-west-1")]
+    [InlineData("DeployAccount", "111111111111")]
+    public async Task LocalDown_AfterTheAddressChanged_DeletesTheCluster(string parameter, string value)
+    {
+        var folder = Lab.Settings.LocalFolder;
+        Lab.Set(parameter, value);
+
+        await Lab.MustAsync("LocalDown --forget");
+
+        Assert.False(Directory.Exists(folder));
+    }
+}
