@@ -131,5 +131,5 @@ public sealed class PlanAgreementTests
     private static bool HasWaited(Lab lab, RecordedRun deploy) =>
         lab.Cancellation.IsCancellationRequested
         || AllRules.InOrder.Where(rule => rule.Patience(new Policy()) > TimeSpan.Zero)
-            .Any(rule => PrintedRefusal.ReasonIn(deploy.Output) == $"by {rule.Name}:");
+            .Any(rule => PrintedRefusal.ReasonIn(deploy.Output) == $" {rule.Name}:");
 }

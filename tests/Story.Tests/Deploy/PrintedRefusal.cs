@@ -10,7 +10,7 @@ internal static class PrintedRefusal
 
     public static string ReasonIn(string deploy)
     {
-        var rule = Regex.Match(deploy, @"(?<=halted )by [\w-]+:");
+        var rule = Regex.Match(deploy, @"(?<=halted by) [\w-]+:");
         var reason = rule.Success ? rule.Value : FailureIn(deploy).Split('\n')[0];
         Assert.NotEmpty(reason);
         return reason;

@@ -28,6 +28,18 @@ public sealed class PlanLawTests
     }
 
     [Theory]
+    [InlineData("DeployRegion")]
+    [InlineData("DeployAccount")]
+    [InlineData("allowed downgrade")]
+    [Trait(Tier.Name, Tier.Ci)]
+    public async Task Plan_OfARefusedChange_GivesTheReasonOfDeploy(string change)
+    {
+        await using var lab = await Lab.OpenAsync(Edits.Start);
+
+        Assert.Equal([], await new PlanTrial(lab, History.Named(change)).PlayAsync());
+    }
+
+    [Theory]
     [InlineData("revert kibanaMemory")]
     [InlineData("ElasticsearchYml")]
     [InlineData("ClusterFilesOf")]

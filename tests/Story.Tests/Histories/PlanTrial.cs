@@ -59,7 +59,7 @@ internal sealed partial class PlanTrial(Lab lab, History history)
         if (deployment.Refusal is { } refusal)
         {
             if (plan.Succeeded && !refusal.Contains(OnlyTheAccountShows)) yield return "passes, but Deploy is refused";
-            if (!plan.Succeeded && !PrintedRefusal.Agree(plan.Output, refusal)) yield return $"does not say: {PrintedRefusal.ReasonIn(refusal)}";
+            if (!plan.Succeeded && !HasTheReason(plan.Output, refusal)) yield return $"does not say: {PrintedRefusal.ReasonIn(refusal)}";
             yield break;
         }
         if (!plan.Succeeded)
@@ -81,6 +81,10 @@ internal sealed partial class PlanTrial(Lab lab, History history)
         if (plan.Output.Contains(Administrator) != deployment.NeededAdministrator)
             yield return $"is wrong about an administrator: Deploy needed {(deployment.NeededAdministrator ? "one" : "none")}";
     }
+
+    /// <summary>Plan --since has no credentials to check, so it finds another account or region in the stack's owner.</summary>
+    private static bool HasTheReason(string plan, string refusal) => PrintedRefusal.Agree(plan, refusal)
+        || (Regex.IsMatch(refusal, "Deploy(Account|Region) is") && plan.Contains("correct ClusterName, DeployAccount and DeployRegion"));
 
     private async Task KeepThePlanAsync()
     {
@@ -110,6 +114,9 @@ internal sealed partial class PlanTrial(Lab lab, History history)
     /// <summary>Deploys as the deploy role. If that is sent to an administrator, the administrator deploys.</summary>
     private async Task<Deployment> DeployAsync(AWSCredentials role, IReadOnlyDictionary<string, string> before)
     {
+        // The lab leaves this first target out of a run that has a role.
+        if (await RunAsync("LocalUp") is { Succeeded: false } refused) return new(refused.Output, [], [], NeededAdministrator: false);
+
         var outputs = await OutputsAsync();
         var runner = new Runner();
         var run = await DeployAsAsync(role);

@@ -6,6 +6,7 @@ using Quorum.Pipeline;
 using Quorum.Provisioning;
 using Quorum.Rollout;
 using Quorum.Rollout.Reshaping;
+using Quorum.Rollout.Rules;
 using Quorum.Settings;
 using Quorum.Stack;
 using Quorum.Stack.Balancer;
@@ -64,7 +65,7 @@ internal sealed class PlannedChange(QuorumSettings settings, EarlierCluster befo
         var wanted = settings.ElasticsearchVersion;
         var findings = settings.KnownVersions.AgainstStep(ElasticsearchVersion.Parse(running), ElasticsearchVersion.Parse(wanted))
             .Where(problem => problem.NeverStarts)
-            .Select(problem => new Finding(problem.Name, $"{running} → {wanted}: {problem.Text}", problem.WayOut))
+            .Select(problem => new Finding(AllRules.UpgradePath.Name, $"{running} → {wanted}: {problem.Text}", problem.WayOut))
             .ToList();
         return findings is [] ? null : ShapeChange.Refusal(RollPreview.NoRollTakesIt, findings);
     }
