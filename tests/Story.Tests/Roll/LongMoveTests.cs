@@ -16,10 +16,13 @@ public sealed class LongMoveTests : Story
         "a Restart has its write proof although long moves occupy every node",
         story => story.Restart_WhileLongMovesOccupyEveryNode_HasItsWriteProof());
 
-    private const int Shards = 2, Documents = 20, DocumentBytes = 200_000;
+    private const int Shards = 2, DocumentBytes = 200_000;
     private const string Included = "index.routing.allocation.include._name";
 
     private static readonly Move[] Moves = [new("es-b1", "es-c1", "es-a1"), new("es-c1", "es-a1", "es-b1"), new("es-a1", "es-b1", "es-c1")];
+
+    /// <summary>A real node pauses all its recoveries after each chunk of 512 KiB, so a very low rate outlasts a cancel.</summary>
+    private (int Documents, string Rate) Load => Lab.IsReal ? (240, "128kb") : (20, "4kb");
 
     [Fact]
     public Task Restart_WhoseReplicasQueueBehindLongMoves_CancelsTheMoves() => RestartAsync(Moves[..1], "--write-proof false");
@@ -33,7 +36,7 @@ public sealed class LongMoveTests : Story
     {
         await SetAsync("cluster.routing.rebalance.enable", "none");
         foreach (var move in moves) await FillAsync(move);
-        await SetAsync("indices.recovery.max_bytes_per_sec", "4kb");
+        await SetAsync("indices.recovery.max_bytes_per_sec", Load.Rate);
         foreach (var move in moves) await BeginAsync(move);
 
         var run = await Lab.MustAsync($"Restart --slot-to-restart es-a1 {options}");
@@ -53,19 +56,21 @@ public sealed class LongMoveTests : Story
         var index = move.Index;
         var settings = new JsonObject { ["index.number_of_shards"] = Shards, [Included] = move.From };
         await Lab.SendAsync("PUT", $"/{index}", $$$"""{"settings":{{{settings}}},"mappings":{"dynamic":false}}""");
-        await Lab.SendAsync("PUT", $"/{index}/_settings", $$"""{"{{Included}}":"{{move.From}},{{move.Replica}}"}""");
-        await Lab.SendAsync("GET", $"/_cluster/health/{index}?wait_for_status=green");
-        await Lab.SendAsync("PUT", $"/{index}/_settings", $$"""{"{{Included}}":null}""");
 
         var client = await Lab.ClientAsync();
         var (random, noise) = (new Random(1), new byte[DocumentBytes]);
-        for (var number = 0; number < Documents; number++)
+        for (var number = 0; number < Load.Documents; number++)
         {
             random.NextBytes(noise);
             await client.CreateDocumentAsync(index, $"{number}", $$"""{"noise":"{{Convert.ToBase64String(noise)}}"}""", Lab.Cancellation);
         }
 
         await Lab.SendAsync("POST", $"/{index}/_flush");
+
+        // The replicas get the files of their primaries. Otherwise a real node that restarts at once would copy them all again.
+        await Lab.SendAsync("PUT", $"/{index}/_settings", $$"""{"{{Included}}":"{{move.From}},{{move.Replica}}"}""");
+        await Lab.SendAsync("GET", $"/_cluster/health/{index}?wait_for_status=green");
+        await Lab.SendAsync("PUT", $"/{index}/_settings", $$"""{"{{Included}}":null}""");
     }
 
     private async Task BeginAsync(Move move)
