@@ -23,6 +23,7 @@ public sealed class RollJournal(IClock clock, IProgress<StageProgress>? progress
     private (HealthStatus Status, DateTimeOffset Since)? _status;
     private int _master = ClusterSnapshot.Nowhere;
     private int _elections;
+    private double? _fraction;
 
     public IReadOnlyList<JournalEntry> Entries => _entries;
 
@@ -40,8 +41,11 @@ public sealed class RollJournal(IClock clock, IProgress<StageProgress>? progress
             foreach (var name in names) Enter(name, SlotActivity.Failed, observation.At);
         }
         if (progress is null) return;
+
+        // During an election the nodes cannot be read, but the slots that were done are still done.
+        if (observation.Cluster.Unread is null || _fraction is null) _fraction = Fraction(observation, goal, policy);
         var about = names.Count is > 0 and <= MostNames ? string.Join(", ", names) : goal.ClusterName;
-        progress.Report(new StageProgress(about, text, Fraction(observation, goal, policy)) { Left = Left(observation, goal, policy) });
+        progress.Report(new StageProgress(about, text, _fraction) { Left = Left(observation, goal, policy) });
     }
 
     public void Acted(Observation observation, Goal goal, Decision decision, TimeSpan took)

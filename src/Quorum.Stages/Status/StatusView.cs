@@ -49,6 +49,7 @@ public static class StatusView
         await console.Live(Screen(status)).Overflow(VerticalOverflow.Crop).Cropping(VerticalOverflowCropping.Bottom)
             .StartAsync(async live =>
         {
+            live.Refresh();
             try
             {
                 while (true)
@@ -66,8 +67,9 @@ public static class StatusView
 
         Rows Screen(ClusterStatus seen) => new(
         [
+            // A screen that is too long loses its last lines, so the problem comes first.
+            .. ProblemLines(seen).Select(line => new Text(line)),
             .. Parts(console.Profile, seen),
-            .. Ending(seen).Select(line => new Text(line)),
             new Text($"as of {Durations.Clock(seen.At)} UTC, every {every.TotalSeconds:0} s, Ctrl+C to quit", new Style(Color.Grey)),
         ]);
     }
@@ -76,10 +78,10 @@ public static class StatusView
     {
         foreach (var part in Parts(console.Profile, status)) console.Write(part);
         // Past the layout, which would wrap a command that people copy.
-        foreach (var line in Ending(status)) console.Profile.Out.Writer.WriteLine(line);
+        foreach (var line in ProblemLines(status)) console.Profile.Out.Writer.WriteLine(line);
     }
 
-    private static List<string> Ending(ClusterStatus status)
+    private static List<string> ProblemLines(ClusterStatus status)
     {
         List<string> lines = status.Problem is { } problem
             ? [$"problem: {problem.What}", $"why: {problem.Why}", .. problem.Remedy.Select(Step)]

@@ -112,6 +112,23 @@ public sealed class TerminalTests : IDisposable
     }
 
     [Fact]
+    public async Task Status_WatchedInASmallTerminal_BeginsWithTheProblem()
+    {
+        var terminal = AnsiConsole.Create(new() { Out = new AnsiConsoleOutput(_output), Enrichment = { UseDefaultEnrichers = false } });
+        (terminal.Profile.Width, terminal.Profile.Height) = (80, 24);
+        (terminal.Profile.Capabilities.Interactive, terminal.Profile.Capabilities.Ansi) = (true, true);
+        var status = SampleReport.Of().After! with
+        {
+            Remarks = [.. Enumerable.Repeat("a remark", 20)],
+            Problem = new("disk", "the indices are read-only", "a disk is full", "raise VolumeSize", "disk-full"),
+        };
+
+        await StatusView.WatchAsync(terminal, () => Task.FromResult(status), TimeSpan.Zero, new ManualClock(), new(canceled: true));
+
+        Assert.Matches(@"\A[^\n]*problem: the indices are read-only(?s).*raise VolumeSize.*es-a1", _output.ToString());
+    }
+
+    [Fact]
     public async Task Status_WatchedWithoutATerminal_IsWrittenOnce()
     {
         var reads = 0;

@@ -73,6 +73,20 @@ public sealed class ForecastTests
     [Fact]
     public void Forecast_NothingLeft_IsNone() => Assert.Null(Of(Make.Calm(Make.Goal(3, 2, revision: 1)), Make.Goal(3, 2, revision: 1)));
 
+    [Fact]
+    public void Progress_DuringAnElection_KeepsItsPercentage()
+    {
+        var goal = Make.Goal(3, 2, revision: 1);
+        var calm = Make.Calm(goal);
+        var electing = calm with { Cluster = ClusterSnapshot.Unreachable(calm.At, "no master", goal.Slots.Length) };
+        var fractions = new List<double?>();
+        var journal = new RollJournal(new ManualClock(), new SynchronousProgress<StageProgress>(said => fractions.Add(said.Fraction)));
+
+        foreach (var seen in new[] { calm, electing }) journal.Decided(seen, goal, Policy, new(DecisionKind.Prepare, SlotSet.Of(0)));
+
+        Assert.Equal([1, 1], fractions);
+    }
+
     // A first roll of a small cluster took seconds and began with "about 18 min left".
     [Fact]
     public void Progress_NothingMeasured_HasNoTimeLeft()
