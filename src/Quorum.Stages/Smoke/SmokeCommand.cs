@@ -80,10 +80,12 @@ internal record SmokeCommand(string Root, string? Since, bool WriteProbe) : Comm
             ? cluster.Connect(await cluster.LoginAsync(ClusterUse.Deploy, run.Cancellation), client.Nodes)
             : null;
 
-        // The list is read together with the checks, so that both share one command of the bastion.
-        var endings = new EndingsReader(cluster).ReadAsync(run.Cancellation);
         var stage = new SmokeStage(client, run.Context.Clock, writer) { LooksOnce = LeavingSlots.AreIn(cluster.Infra) };
-        var result = await stage.TestAsync(expected with { Version = version }, ExpectAgainAsync, run.Progress, run.Cancellation);
+        var testing = stage.TestAsync(expected with { Version = version }, ExpectAgainAsync, run.Progress, run.Cancellation);
+
+        // This read starts while the checks still look for a member, so that both share the bastion's next command.
+        var endings = new EndingsReader(cluster).ReadAsync(run.Cancellation);
+        var result = await testing;
         if (cluster.Kibana is { } kibana)
             result = result with { Checks = [.. result.Checks, await kibana.CheckAsync(version, run.Cancellation)] };
 

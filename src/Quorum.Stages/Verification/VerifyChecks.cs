@@ -150,7 +150,7 @@ public static class VerifyChecks
                 ? Quota(facts, [.. Missing(facts, machines)])
                 : Skip("which instances run could not be read")),
         new("version-step", Cluster,
-            $"Choose a version that the running one can be upgraded to ({Advice.Docs("rollout")})",
+            $"Choose a version that the running one can be upgraded to ({Advice.Docs("upgrading")})",
             facts => facts.Upgrade.Judge(Pass)),
         new("snapshot-repository", Cluster,
             "POST /_snapshot/<repository>/_verify names the node that cannot reach it; on AWS the task role reads and writes the bucket "

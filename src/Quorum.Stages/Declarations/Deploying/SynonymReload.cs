@@ -23,9 +23,7 @@ internal sealed class SynonymReload(ProvisionedCluster cluster)
         try
         {
             var client = await cluster.ClientAsync(ClusterUse.Admin, cancellation);
-            if (!await UntilAsync("a master", ForMaster, () => HasMasterAsync(client, cancellation), cancellation)) return outcome;
-
-            indices = [.. (await client.IndexSettingsAsync(cancellation)).Where(UsesSynonyms).Select(index => index.Name)];
+            await UntilAsync("a master", ForMaster, () => TryListAsync(client), cancellation);
             if (indices is []) return outcome;
 
             var isReady = await UntilAsync("the synonyms", ForShards, () => IsReadyAsync(client, indices, cancellation), cancellation);
@@ -36,6 +34,20 @@ internal sealed class SynonymReload(ProvisionedCluster cluster)
         {
             return indices is [] ? outcome : Unsure(outcome, indices);
         }
+
+        async Task<bool> TryListAsync(ElasticsearchClient client)
+        {
+            try
+            {
+                indices = [.. (await client.IndexSettingsAsync(cancellation)).Where(UsesSynonyms).Select(index => index.Name)];
+                return true;
+            }
+            catch (ElasticsearchException)
+            {
+                // Nodes that have just started may have no master, and they refuse logins until they have the security index.
+                return false;
+            }
+        }
     }
 
     private static bool UsesSynonyms(IndexSettings index) =>
@@ -43,19 +55,6 @@ internal sealed class SynonymReload(ProvisionedCluster cluster)
 
     private static StageOutcome Unsure(StageOutcome outcome, List<string> indices) => outcome.Warn(
         $"{RestoreSelection.Listed(indices)} may search without synonyms; once the cluster is green, see {Advice.Docs("synonyms")}");
-
-    /// <summary>Nodes that have just started refuse logins until they have the security index.</summary>
-    private static async Task<bool> HasMasterAsync(ElasticsearchClient client, CancellationToken cancellation)
-    {
-        try
-        {
-            return await client.WhyAwayAsync(cancellation) is null;
-        }
-        catch (ElasticsearchException)
-        {
-            return false;
-        }
-    }
 
     /// <summary>A copy that has no node yet will find the synonyms by itself. One that is starting may have missed them.</summary>
     private static async Task<bool> IsReadyAsync(ElasticsearchClient client, List<string> indices, CancellationToken cancellation)
