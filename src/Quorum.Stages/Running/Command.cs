@@ -35,8 +35,9 @@ internal abstract record Command
 
     /// <summary>
     /// The command may use what the run has already read. A command whose purpose is to stop or to delete reads everything afresh.
+    /// So does one that keeps a port open, because it must find a task that another run has just replaced.
     /// </summary>
-    public virtual bool SharesFacts => !StopsNodes;
+    public virtual bool SharesFacts => !StopsNodes && !RunsUntilInterrupted;
 
     /// <summary>Its guards take the names of <c>--allow</c>. The last such command of a run tells those that none has needed.</summary>
     public virtual bool TakesAllow => DeploysAs is nameof(Advice.ProvisionInfra) or "RollService";

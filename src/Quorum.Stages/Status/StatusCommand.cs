@@ -27,6 +27,9 @@ internal sealed record StatusCommand(bool Watch, bool Json) : View
 
     public override bool RunsUntilInterrupted => Watch;
 
+    /// <summary>The pause between two screens discards the facts.</summary>
+    public override bool SharesFacts => true;
+
     protected override async Task ShowAsync(CommandRun run)
     {
         try
