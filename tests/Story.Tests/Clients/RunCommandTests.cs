@@ -90,6 +90,6 @@ public sealed partial class RunCommandTests : Story
         public DateTimeOffset Now => DateTimeOffset.UtcNow;
 
         public Task Delay(TimeSpan time, CancellationToken cancellation) =>
-            Task.Delay(time == RequestQueue.Quiet ? time * 30 : time, cancellation);
+            Task.Delay(time == RequestQueue.Quiet ? time * 8 : time, cancellation);
     }
 }

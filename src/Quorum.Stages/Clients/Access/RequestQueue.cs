@@ -9,8 +9,11 @@ internal sealed class RequestQueue(
     int concurrency,
     IClock clock)
 {
-    /// <summary>A command is sent when no request has come for this long.</summary>
-    internal static readonly TimeSpan Quiet = TimeSpan.FromMilliseconds(11);
+    /// <summary>
+    /// A command is sent when no request has come for this long. In a new process, .NET compiles code for some tens of milliseconds
+    /// between requests that belong together.
+    /// </summary>
+    internal static readonly TimeSpan Quiet = TimeSpan.FromMilliseconds(41);
 
     /// <summary>Each request of a command takes a thread and a connection on the bastion, which is small.</summary>
     private const int MostRequests = 48;
