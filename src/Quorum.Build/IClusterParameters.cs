@@ -4,35 +4,35 @@ using Quorum.Settings;
 namespace Quorum.Build;
 
 /// <summary>
-/// The parameters that all stages share, as they were given. The defaults are in .nuke/parameters.json.
+/// The raw values of the parameters that all stages share. The defaults are in .nuke/parameters.json.
 /// </summary>
 public interface IClusterParameters : INukeBuild
 {
     [Parameter("Where to deploy: 'local' (the embedded AWS on this machine) or 'aws'")]
     sealed string? Cloud => TryGetValue(() => Cloud);
 
-    [Parameter("Name of the ECS cluster and of all that belongs to it")]
+    [Parameter("Name of the ECS cluster, also used to name its other resources")]
     sealed string? ClusterName => TryGetValue(() => ClusterName);
 
     [Parameter("AWS region")]
     sealed string? DeployRegion => TryGetValue(() => DeployRegion);
 
-    [Parameter("A region that AWS opened after this version of Quorum came out; DeployRegion may then name it")]
+    [Parameter("Allows DeployRegion to be this region, which AWS opened after this version of Quorum was released")]
     sealed string? NewRegion => TryGetValue(() => NewRegion);
 
-    [Parameter("The 12 digits of the AWS account to deploy into; any other account is refused")]
+    [Parameter("The 12-digit ID of the AWS account to deploy into; any other account is refused")]
     sealed string? DeployAccount => TryGetValue(() => DeployAccount);
 
-    [Parameter("Port of the embedded AWS on 127.0.0.1; if it is taken, the next free one")]
+    [Parameter("Port of the embedded AWS on 127.0.0.1; if the port is in use, the next free port is used")]
     sealed string? LocalPort => TryGetValue(() => LocalPort);
 
-    [Parameter("What runs the tasks of the embedded AWS: 'auto', 'containers' (a Docker engine) or 'simulated'")]
+    [Parameter("How the embedded AWS runs ECS tasks: 'auto', 'containers' (in a Docker engine) or 'simulated'")]
     sealed string? LocalRuntime => TryGetValue(() => LocalRuntime);
 
     [Parameter("Number of availability zones; must be 3")]
     sealed string? ZoneCount => TryGetValue(() => ZoneCount);
 
-    [Parameter("Elasticsearch slots (one instance, one volume, one node) in each zone")]
+    [Parameter("Number of slots in each zone; a slot is one instance, one volume and one Elasticsearch node")]
     sealed string? SlotsPerZone => TryGetValue(() => SlotsPerZone);
 
     [Parameter("EC2 instance type of the slots")]
@@ -41,7 +41,7 @@ public interface IClusterParameters : INukeBuild
     [Parameter("Size of each slot's data volume in GiB")]
     sealed string? VolumeSize => TryGetValue(() => VolumeSize);
 
-    [Parameter("Groups of slots with their own roles, number, instance type and volume, as JSON "
+    [Parameter("Groups of slots, each with its own roles, slot count, instance type and volume, as JSON "
         + "(./build.sh Docs node-groups)")]
     [ReadAs(ParameterKind.Json)]
     sealed string? NodeGroups => TryGetValue(() => NodeGroups);
@@ -60,31 +60,31 @@ public interface IClusterParameters : INukeBuild
     [Parameter("Elasticsearch version to run, e.g. 8.19.26")]
     sealed string? ElasticsearchVersion => TryGetValue(() => ElasticsearchVersion);
 
-    [Parameter("Base image by tag; Elastic's of ElasticsearchVersion when not given. "
+    [Parameter("Name and tag of the base image; defaults to Elastic's image for ElasticsearchVersion. "
         + "Its digest is in images/elasticsearch/base.lock.json")]
     sealed string? BaseImage => TryGetValue(() => BaseImage);
 
-    [Parameter("A file in images/elasticsearch that takes the place of config/elasticsearch.yml, e.g. elasticsearch.staging.yml")]
+    [Parameter("A file in images/elasticsearch to use instead of config/elasticsearch.yml, e.g. elasticsearch.staging.yml")]
     sealed string? ElasticsearchYml => TryGetValue(() => ElasticsearchYml);
 
-    [Parameter("Another profile, whose files in cluster/ apply to this one too; prod, for a restored copy of it")]
+    [Parameter("Another profile whose files in cluster/ also apply to this profile, e.g. prod for a restored copy of prod")]
     sealed string? ClusterFilesOf => TryGetValue(() => ClusterFilesOf);
 
-    [Parameter("Platform of the image: 'linux/amd64', 'linux/arm64' or, in one index, 'linux/amd64+linux/arm64'")]
+    [Parameter("Platform of the image: 'linux/amd64', 'linux/arm64', or 'linux/amd64+linux/arm64' for a multi-platform image")]
     [ReadAs(ParameterKind.Names)]
     sealed string? ImagePlatform => TryGetValue(() => ImagePlatform);
 
     [Parameter("How REST calls reach the cluster: 'direct' or 'ssm' (through the bastion)")]
     sealed string? ClusterAccess => TryGetValue(() => ClusterAccess);
 
-    [Parameter("For 'ssm' access: the file of session-manager-plugin if it is not on PATH, "
-        + "or 'none' to use RunCommand and no tunnel")]
+    [Parameter("For 'ssm' access: the path of session-manager-plugin if it is not on PATH, "
+        + "or 'none' to use RunCommand instead of a tunnel")]
     sealed string? SessionPlugin => TryGetValue(() => SessionPlugin);
 
-    [Parameter("TLS and users of a new cluster: 'on', or on the embedded AWS only 'off'")]
+    [Parameter("Whether a new cluster uses TLS and authentication: 'on' or 'off'; only the embedded AWS allows 'off'")]
     sealed string? ClusterSecurity => TryGetValue(() => ClusterSecurity);
 
-    [Parameter("Safety rules to skip, joined by +; the result records them")]
+    [Parameter("Safety rules to skip, joined by +; skipped rules are recorded in the run's result")]
     [ReadAs(ParameterKind.Names)]
     sealed string? SkipRules => TryGetValue(() => SkipRules);
 
@@ -92,25 +92,25 @@ public interface IClusterParameters : INukeBuild
     [ReadAs(ParameterKind.Switch)]
     sealed string? WriteProbe => TryGetValue(() => WriteProbe);
 
-    [Parameter("Whether a roll writes to indices of its own, to prove that no write is lost; "
-        + "as WriteProbe when not given")]
+    [Parameter("Whether a roll writes to its own test indices to prove that no write is lost; "
+        + "defaults to the value of WriteProbe")]
     [ReadAs(ParameterKind.Switch)]
     sealed string? WriteProof => TryGetValue(() => WriteProof);
 
-    [Parameter("RotateSecrets, Deploy: the applications were restarted since the new CA was published, "
-        + "so the nodes may use it")]
+    [Parameter("RotateSecrets, Deploy: confirms that your applications were restarted after the new CA was published, "
+        + "so the nodes may switch to that CA")]
     sealed bool ClientsRestarted => TryGetValue<bool?>(() => ClientsRestarted) ?? false;
 
-    [Parameter("Known problems of a version to accept, joined by +; the result records them")]
+    [Parameter("Known problems of an Elasticsearch version that you accept, joined by +; they are recorded in the run's result")]
     [ReadAs(ParameterKind.Names)]
     sealed string? AllowVersions => TryGetValue(() => AllowVersions);
 
-    [Parameter("Options of the infrastructure: an object in a profile, or here key=value, e.g. natGateways=one "
+    [Parameter("Infrastructure options: a JSON object in a profile, or key=value on the command line, e.g. natGateways=one "
         + "(./build.sh Docs profile)")]
     [ReadAs(ParameterKind.Pairs)]
     sealed string? InfraOptions => TryGetValue(() => InfraOptions);
 
-    [Parameter("What this run may replace, delete or give up, by the names that a refusal prints, joined by +, e.g. es-a2-data")]
+    [Parameter("What this run may replace, delete or abandon; use the names from the error message, joined by +, e.g. es-a2-data")]
     [ReadAs(ParameterKind.Names)]
     sealed string? Allow => TryGetValue(() => Allow);
 

@@ -6,9 +6,9 @@ using Quorum.Build.Engine;
 namespace Quorum.Build;
 
 /// <summary>
-/// A build with all of Quorum's targets. To take only some, implement their interfaces in any Nuke build instead.
+/// A build with all of Quorum's targets. To use only some targets, implement their interfaces in any Nuke build instead.
 /// </summary>
-/// <remarks>The engine's headers, table and list of errors would repeat what the stages say.</remarks>
+/// <remarks>Nuke's headers, summary table and error list are disabled, because they would repeat the stages' output.</remarks>
 [DisableDefaultOutput(
     DefaultOutput.Logo,
     DefaultOutput.TargetHeader,
@@ -22,39 +22,39 @@ public abstract class QuorumBuild
 {
     private AbsolutePath? _logFolder;
 
-    /// <summary>The whole pipeline.</summary>
+    /// <summary>Runs the complete pipeline.</summary>
     public Target Deploy => _ => _
         .Description("Brings the cluster up to date: builds, pushes, provisions, restarts and tests what changed")
         .DependsOn<ISmokeTestCluster>(stage => stage.SmokeTestCluster);
 
-    // The next targets stand in the class and in no interface. A team may have private targets of these names,
-    // and Nuke refuses one that is named like the target of an interface.
+    // The following targets are declared in the class, not in an interface, because a team may have private targets with the same names.
+    // Nuke refuses a private target that has the same name as an interface's target.
 
-    /// <summary>Follows a change of <c>QuorumVersion</c>.</summary>
+    /// <summary>Updates the repository's files after <c>QuorumVersion</c> has changed.</summary>
     public Target Update => _ => _
         .Description(
-            "Brings build.sh, the project files and the workflows to the packages' version, "
+            "Updates build.sh, the project files and the workflows to match the Quorum version, "
             + "and keeps your edits")
         .Executes(() => Session.RunAsync(Session.Commands.Update));
 
-    /// <summary>Writes hand-made definitions into <c>cluster/</c>.</summary>
+    /// <summary>Writes manually created definitions to <c>cluster/</c>.</summary>
     public Target Export => _ => _
-        .Description("Writes what was made by hand in the cluster into cluster/, without secrets; overwrites no file")
+        .Description("Writes the cluster's manually created definitions to cluster/, without secrets; never overwrites a file")
         .Executes(() => Session.RunAsync(Session.Commands.Export));
 
-    /// <summary>Tries the way from CloudWatch to the people who get the alarms.</summary>
+    /// <summary>Tests that CloudWatch alarms reach their recipients.</summary>
     public Target TestAlarm => _ => _
-        .Description("Sends a test alarm through CloudWatch, and says whom it went to")
+        .Description("Sends a test alarm through CloudWatch, and lists its recipients")
         .Executes(() => Session.RunAsync(Session.Commands.TestAlarm));
 
-    /// <summary>Brings another cluster's indices here.</summary>
+    /// <summary>Migrates another cluster's indices into this cluster.</summary>
     public Target MoveIn => _ => _
-        .Description("Brings another cluster's indices here in rounds; only the last needs its writers stopped")
+        .Description("Migrates another cluster's indices into this one in rounds; writes must stop only for the last round")
         .Executes(() => Session.RunAsync(Session.Commands.MoveIn));
 
-    /// <summary>Lets a team's own monitoring in.</summary>
+    /// <summary>Creates a login for a team's own monitoring.</summary>
     public Target Monitoring => _ => _
-        .Description("Gives a metrics collector a login that sees no document, and prints what it needs")
+        .Description("Gives a metrics collector a login that cannot read documents, and prints the connection settings")
         .After<ISmokeTestCluster>(test => test.SmokeTestCluster)
         .Executes(() => Session.RunAsync(Session.Commands.Monitoring));
 
@@ -71,22 +71,22 @@ public abstract class QuorumBuild
 
     /// <summary>Starts stopped slots, from any checkout.</summary>
     public Target StartSlots => _ => _
-        .Description("Starts stopped slots with what is deployed; applies nothing of this checkout")
+        .Description("Starts stopped slots with the deployed configuration; deploys no changes from this checkout")
         .Executes(() => Session.RunAsync(Session.Commands.StartSlots));
 
     /// <summary>Restarts nodes, from any checkout.</summary>
     public Target Restart => _ => _
-        .Description("Restarts all nodes, or those of --slot-to-restart, in a rolling restart; applies nothing of this checkout")
+        .Description("Does a rolling restart of all nodes, or only --slot-to-restart; deploys no changes from this checkout")
         .Executes(() => Session.RunAsync(Session.Commands.Restart));
 
-    /// <summary>Leads out when a certificate has expired.</summary>
+    /// <summary>Recovers the cluster after a certificate has expired.</summary>
     public Target RenewCertificates => _ => _
-        .Description("After a certificate has expired: makes valid ones, and restarts the slots at once")
+        .Description("Recovers from an expired certificate: issues new certificates and restarts the slots at the same time")
         .Executes(() => Session.RunAsync(Session.Commands.RenewCertificates));
 
     /// <summary>Renews certificates before they expire, from any checkout.</summary>
     public Target RenewDue => _ => _
-        .Description("Renews the certificates that are due, in a rolling restart; applies nothing of this checkout")
+        .Description("Renews certificates that expire soon, in a rolling restart; deploys no changes from this checkout")
         .Executes(() => Session.RunAsync(Session.Commands.RenewDue));
 
     /// <summary>Shows what was deployed.</summary>
@@ -94,13 +94,15 @@ public abstract class QuorumBuild
         .Description("Lists the last 20 deployments: when, who, which commit, what changed, and how each ended")
         .Executes(() => Session.RunAsync(Session.Commands.History));
 
-    /// <summary>For targets of your own, e.g. <c>Parameters.ClusterName</c> and <c>Parameters.DryRun</c>.</summary>
+    /// <summary>
+    /// The shared parameters, for use in your own targets, e.g. <c>Parameters.ClusterName</c> and <c>Parameters.DryRun</c>.
+    /// </summary>
     protected IClusterParameters Parameters => this;
 
     private static BuildSession Session => QuorumRun.Session;
 
     /// <summary>
-    /// An engine that knows its project file would replace our schema with its own, in which every value is text.
+    /// Hides the project file from Nuke. Otherwise Nuke would replace Quorum's schema with its own, in which every value is a string.
     /// </summary>
     AbsolutePath? INukeBuild.BuildProjectFile => null;
 

@@ -1,14 +1,14 @@
 namespace Quorum.Foundation;
 
 /// <summary>
-/// A command that Quorum suggests: a target and its options. Its text includes what this run was given to find its
-/// cluster, so that a person can copy it as it is.
+/// A command that Quorum suggests: a target and its options. The printed command repeats the options that selected this run's cluster, so
+/// that a user can copy it unchanged.
 /// </summary>
-/// <param name="Target">Several targets are separated by spaces.</param>
-/// <param name="Argument">What follows the target without an option's name: a path or a page.</param>
+/// <param name="Target">The target's name, or several names separated by spaces.</param>
+/// <param name="Argument">A positional argument after the target: a request path or a manual page.</param>
 internal sealed record Advice(string Target, string? Argument = null)
 {
-    /// <summary>The command that this run was started with. An added option replaces the same one in it.</summary>
+    /// <summary>The command that started this run. An option that is added to it replaces an existing option of the same name.</summary>
     public static readonly Advice Again = new("(again)");
 
     public static readonly Advice Deploy = new(nameof(Deploy));
@@ -30,16 +30,16 @@ internal sealed record Advice(string Target, string? Argument = null)
     public static readonly Advice Forget = new Advice("LocalDown").With("--forget");
     public static readonly Advice FirstApplication = new Advice("Application").With("--application-name", "shop");
 
-    /// <summary>A switch has no value.</summary>
+    /// <summary>The command's options. The value is null for a switch.</summary>
     public IReadOnlyList<(string Name, string? Value)> Options { get; private init; } = [];
 
-    /// <summary>The command is meant to deploy what this checkout has, also where the cluster has another commit.</summary>
+    /// <summary>Whether the command should deploy this checkout, even if the cluster was deployed from another commit.</summary>
     public bool OfThisCheckout { get; init; }
 
-    /// <summary>The command follows an edit that only ProvisionInfra applies, so it must not skip that stage.</summary>
+    /// <summary>Whether the command must include ProvisionInfra, because only that stage applies the suggested edit.</summary>
     public bool NeedsTheStack { get; private init; }
 
-    /// <summary>The command brings the files of its checkout to the cluster.</summary>
+    /// <summary>Whether the command deploys the checkout's files to the cluster.</summary>
     public bool Deploys => Target.Split(' ').Any(
         target => target is nameof(Deploy) or nameof(ProvisionInfra) or nameof(RollService) or "SmokeTestCluster");
 
@@ -51,7 +51,7 @@ internal sealed record Advice(string Target, string? Argument = null)
     public Advice With(string option, object? value = null) =>
         this with { Options = [.. Options, (option, value?.ToString())] };
 
-    /// <summary>Says whether this command must repeat the run's options of the given kind.</summary>
+    /// <summary>Returns whether this command must repeat the run's options of the given kind.</summary>
     public bool Needs(Carry kind) => Target switch
     {
         nameof(Docs) or "--help" => false,
@@ -65,7 +65,7 @@ internal sealed record Advice(string Target, string? Argument = null)
     {
         if (Invocation.Current is { } run) return run.Write(this);
 
-        // A shell would take a JSON body apart.
+        // Quote a JSON body, because a shell would split it into several words.
         var options = Words().Select(word => word.StartsWith('{') ? $"'{word}'" : word);
         string?[] words = [Invocation.Script, Target, Argument, .. options];
         return string.Join(' ', words.OfType<string>());

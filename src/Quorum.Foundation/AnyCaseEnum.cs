@@ -14,7 +14,7 @@ public sealed class AnyCaseEnum<T> : JsonConverter<T> where T : struct, Enum
         var text = reader.GetString();
         return Enum.TryParse<T>(text, ignoreCase: true, out var value) && !char.IsDigit(text![0])
             ? value
-            : throw new JsonException($"\"{text}\" is none of {string.Join(", ", Enum.GetNames<T>())}");
+            : throw new JsonException($"\"{text}\" is not one of {string.Join(", ", Enum.GetNames<T>())}");
     }
 
     public override void Write(Utf8JsonWriter writer, T value, JsonSerializerOptions options) =>

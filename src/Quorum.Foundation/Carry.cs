@@ -1,14 +1,14 @@
 namespace Quorum.Foundation;
 
-/// <summary>Whether the commands that a run suggests repeat an option that was on its command line.</summary>
+/// <summary>Specifies whether an option from this run's command line is repeated in the commands that Quorum suggests.</summary>
 internal enum Carry
 {
-    /// <summary>The option is meant for one run.</summary>
+    /// <summary>The option applies to one run only, and is never repeated.</summary>
     Never,
 
-    /// <summary>Without the option, a command would go to another cluster, or not reach this one.</summary>
+    /// <summary>The option is needed to select or reach the cluster.</summary>
     Address,
 
-    /// <summary>Without the option, a command that applies the settings would undo what this run asked for.</summary>
+    /// <summary>The option changes the cluster's configuration. A later deployment without it would undo that change.</summary>
     Shape,
 }

@@ -1,13 +1,13 @@
 namespace Quorum.Foundation;
 
-/// <summary>Says how far a long copy is, and how long the rest takes at the rate that was seen so far.</summary>
+/// <summary>Reports the progress of a long copy, and estimates the remaining time from the rate so far.</summary>
 internal sealed class CopyMeter(IClock clock)
 {
     private (DateTimeOffset At, long Copied)? _first;
 
     public StageProgress Describe(StageProgress step, long copied, long total)
     {
-        // The count falls when a copy begins again.
+        // A lower byte count means that the copy has restarted.
         if (_first is not { } first || copied < first.Copied) _first = first = (clock.Now, copied);
 
         var since = copied - first.Copied;

@@ -1,22 +1,29 @@
 namespace Quorum.Foundation;
 
-/// <summary>The commits from which advice to deploy mends a cluster, and brings nothing new.</summary>
-/// <param name="Nodes">The commit for a deployment. It is null when none is known to have all that is deployed.</param>
-/// <param name="Stack">The same for <c>ProvisionInfra</c>.</param>
+/// <summary>The commits that are currently deployed. Deploying from them repairs a cluster without introducing new changes.</summary>
+/// <param name="Nodes">The commit to run a deployment from, or null if no known commit contains everything that is deployed.</param>
+/// <param name="Stack">The commit to run <c>ProvisionInfra</c> from, or null if it is unknown.</param>
 internal sealed record DeployedCheckout(string? Nodes, string? Stack)
 {
-    /// <summary>Begins the advice when no commit has the deployed files, so that any deployment may bring something new.</summary>
-    public const string LookFirst = "after a look at";
+    /// <summary>
+    /// The opening words of advice to do a dry run first. Used when no commit matches the deployed files, because any deployment may then
+    /// introduce changes.
+    /// </summary>
+    public const string LookFirst = "after checking";
 
     private const int ShortId = 8;
 
-    /// <summary>The stack has a later commit than the nodes, and a deployment of theirs must not take it back.</summary>
+    /// <summary>
+    /// Whether the stack was deployed from a later commit than the nodes. Deploying the nodes' commit must not revert the stack.
+    /// </summary>
     public bool KeepsTheStack { get; init; }
 
-    /// <summary>The commit that the reader's checkout has. It is null in a job, whose advice is read somewhere else.</summary>
+    /// <summary>The commit of the user's checkout. Null in a CI job, because the user follows the advice on another machine.</summary>
     public string? Here { get; init; }
 
-    /// <summary>The reader's checkout contains the stack's commit, so a deployment from there need not skip the stack.</summary>
+    /// <summary>
+    /// Whether the user's checkout contains the stack's commit. If so, a deployment from it need not skip ProvisionInfra.
+    /// </summary>
     public bool HasTheStackHere { get; init; }
 
     /// <param name="command">The advice as a command line.</param>

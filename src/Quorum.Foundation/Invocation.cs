@@ -1,8 +1,8 @@
 namespace Quorum.Foundation;
 
-/// <summary>How a run was started. It writes advice so that the command means the same cluster.</summary>
+/// <summary>The command line that started a run. Formats suggested commands so that they address the same cluster.</summary>
 /// <param name="typed">The words of the command line.</param>
-/// <param name="options">The options that the settings have, named as they are typed.</param>
+/// <param name="options">The command-line name of each setting, and whether suggested commands repeat it.</param>
 internal sealed class Invocation(
     string profile, IReadOnlyList<string> typed, IReadOnlyList<(string Name, Carry Carry)> options)
 {
@@ -10,19 +10,21 @@ internal sealed class Invocation(
 
     private const string Profile = "--profile", DefaultProfile = "local";
 
-    /// <summary>Advice adds to these lists. If it replaced them, the earlier refusal would come back.</summary>
+    /// <summary>
+    /// List options that advice extends instead of replacing. Dropping an earlier value would bring back the earlier refusal.
+    /// </summary>
     private static readonly string[] Growing = ["--skip-rules", "--allow"];
 
     private static readonly string[] Truths = ["true", "false", "yes", "no", "on", "off", "1", "0"];
 
     private static readonly AsyncLocal<Invocation?> Running = new();
 
-    /// <summary>The options that need no value, so that a target may follow them.</summary>
+    /// <summary>The options that need no value. The word after such an option may be a target.</summary>
     public IReadOnlyList<string> Switches { get; init; } = [];
 
     /// <summary>
-    /// The run that the calling code belongs to. The build sets it when it has read its input, and the lab for each
-    /// command line. Where it is null, advice gets no options from the run.
+    /// The current run. The build sets it after reading its input, and the test lab sets it for each command line. If it is null, suggested
+    /// commands repeat no options.
     /// </summary>
     public static Invocation? Current
     {
@@ -31,15 +33,15 @@ internal sealed class Invocation(
     }
 
     /// <summary>
-    /// What the cluster has, where the reader's checkout may have something else. Advice to deploy then switches
-    /// to it first, so that it mends the cluster and brings nothing new.
+    /// The deployed commits, set when the user's checkout may differ from them. Advice to deploy then starts with a git switch to the
+    /// deployed commit, so that it repairs the cluster without introducing changes.
     /// </summary>
     public DeployedCheckout? Deployed { get; set; }
 
     /// <summary>Reads an environment variable of the run.</summary>
     public Func<string, string?> Variable { get; set; } = Environment.GetEnvironmentVariable;
 
-    /// <summary>The run is a step of a GitHub job, where nobody can log in or type.</summary>
+    /// <summary>Whether the run is a step of a GitHub job, where nobody can log in or type.</summary>
     public bool IsJob => Variable("GITHUB_ACTIONS") == "true";
 
     public string Write(Advice advice)
@@ -53,7 +55,7 @@ internal sealed class Invocation(
         return mends && Deployed is not null ? Deployed.Write(advice, command) : command;
     }
 
-    /// <summary>Returns the words of this run that the advice needs and lacks, quoted for a shell.</summary>
+    /// <summary>Returns the arguments of this run that must be added to the suggested command, quoted for a shell.</summary>
     public IEnumerable<string> Carried(Advice advice)
     {
         if (!advice.Needs(Carry.Address) || IsOfAnotherCluster(advice)) return [];
@@ -69,7 +71,7 @@ internal sealed class Invocation(
 
     /// <summary>
     /// Returns the options of this run that a later run of the command must repeat to reach the same result.
-    /// <c>--infra-options</c> is among them, because it shapes the cluster besides naming it.
+    /// They include <c>--infra-options</c>, because that option both identifies and configures the cluster.
     /// </summary>
     public IEnumerable<(string Name, string? Value)> Shaping(Advice command)
     {
@@ -85,7 +87,7 @@ internal sealed class Invocation(
         }
     }
 
-    /// <summary>Returns the form in which names are compared, so that <c>--dry-run</c> equals <c>DryRun</c>.</summary>
+    /// <summary>Normalizes an option name for comparison, so that <c>--dry-run</c> equals <c>DryRun</c>.</summary>
     public static string Bare(string option) => option.Replace("-", "", StringComparison.Ordinal).ToLowerInvariant();
 
     private bool IsOfAnotherCluster(Advice advice) =>
@@ -96,7 +98,7 @@ internal sealed class Invocation(
     /// <summary>Returns the option with its value, or nothing when it was not typed.</summary>
     private string[] AsTyped(string option)
     {
-        // ValueAt needs a word after the option. The added one lets it find a switch at the end of the line.
+        // Append a dummy word, because ValueAt would otherwise miss a switch at the end of the line.
         string[] line = [.. typed, "-"];
         var at = ValueAt(line, option);
         if (at == 0) return [];
@@ -135,7 +137,9 @@ internal sealed class Invocation(
         return 0;
     }
 
-    /// <summary>A word such as <c>kmsKey=own</c> or <c>linux/arm64</c> continues the value before it.</summary>
+    /// <summary>
+    /// Returns whether a word looks like <c>kmsKey=own</c> or <c>linux/arm64</c>. Such a word belongs to the preceding option.
+    /// </summary>
     private static bool IsPairOrPlatform(string word)
     {
         var end = word.IndexOfAny(['=', '/']);

@@ -4,7 +4,7 @@ using System.Text.Json;
 namespace Quorum.Foundation;
 
 /// <summary>
-/// The JSON options for reading and writing. A stored format that needs more starts from one of these.
+/// The shared JSON serializer options. A stored format with special needs derives its options from these.
 /// </summary>
 internal static class JsonFormats
 {
@@ -16,7 +16,7 @@ internal static class JsonFormats
     };
 
     /// <summary>
-    /// Writes a file that people read and commit: indented, with the same line ends everywhere, and with few escapes.
+    /// Options for files that people read and commit: indented, with LF line endings and minimal escaping.
     /// </summary>
     public static JsonSerializerOptions Readable { get; } = new(JsonSerializerOptions.Default)
     {

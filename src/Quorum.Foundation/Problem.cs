@@ -1,20 +1,20 @@
 namespace Quorum.Foundation;
 
-/// <summary>Something that is wrong, and what to do about it. It is a refusal unless it is marked as a warning.</summary>
+/// <summary>A problem and what to do about it. A problem stops the command unless it is marked as a warning.</summary>
 /// <remarks>Its public properties are fields of <c>Status --json</c>.</remarks>
 internal record Problem(string What, Remedy Remedy)
 {
-    /// <summary>The work continues, but somebody should read this.</summary>
+    /// <summary>Whether the problem is only a warning, which does not stop the command.</summary>
     internal virtual bool IsWarning { get; init; }
 
-    /// <summary>The exception that this problem came from. Its type and its evidence may decide how the run ends.</summary>
+    /// <summary>The exception that caused this problem. Its type and evidence can affect the run's result.</summary>
     internal StageException? Cause { get; private init; }
 
     public static Problem Warning(string what, Remedy? remedy = null) => new(what, remedy ?? Remedy.None) { IsWarning = true };
 
     public static Problem? Of(StageException? refusal) => refusal is null ? null : new(refusal.Message, refusal.Remedy) { Cause = refusal };
 
-    /// <summary>Runs a check that refuses by an exception, as the released ones do.</summary>
+    /// <summary>Runs a check that throws on failure, as the checks in the public API do, and returns the failure as a problem.</summary>
     public static Problem? Of(Action check)
     {
         try
@@ -28,7 +28,7 @@ internal record Problem(string What, Remedy Remedy)
         }
     }
 
-    /// <summary>Returns one failure that has all the refusals, or null when there are only warnings.</summary>
+    /// <summary>Combines all problems that are not warnings into one exception. Returns null if there are none.</summary>
     public static StageException? Refusal(IEnumerable<Problem?> problems)
     {
         var refusals = problems.OfType<Problem>().Where(problem => !problem.IsWarning).DistinctBy(problem => problem.What).ToList();

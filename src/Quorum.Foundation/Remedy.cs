@@ -5,11 +5,11 @@ using System.Runtime.CompilerServices;
 namespace Quorum.Foundation;
 
 /// <summary>
-/// What a person can do about a problem, in steps of one line each. Write it as an interpolated string. Each
-/// <see cref="Advice"/> in it stays data until a report prints it.
+/// The steps that a user can take to fix a problem, one per line. Write a remedy as an interpolated string. Each <see cref="Advice"/> in
+/// the string is converted to text only when a report prints it.
 /// </summary>
 /// <remarks>
-/// It is also a list of its steps as text, because the released <see cref="StageOutcome.Next"/> has that type.
+/// A remedy is also a list of strings, because the public <see cref="StageOutcome.Next"/> has that type.
 /// </remarks>
 [InterpolatedStringHandler]
 internal sealed class Remedy : IReadOnlyList<string>
@@ -35,7 +35,9 @@ internal sealed class Remedy : IReadOnlyList<string>
 
     public static implicit operator Remedy(string text) => new(text.Split('\n').Select(RemedyStep.Empty.Append));
 
-    /// <summary>Returns the remedy behind a released list of steps. A list that a program made has only text.</summary>
+    /// <summary>
+    /// Converts a list of steps from the public API to a remedy. An ordinary list of strings gives steps with text but no commands.
+    /// </summary>
     public static Remedy Of(IReadOnlyList<string> steps) =>
         steps as Remedy ?? new(steps.Select(RemedyStep.Empty.Append));
 
@@ -44,7 +46,7 @@ internal sealed class Remedy : IReadOnlyList<string>
 
     public Remedy Then(Remedy more) => Join([this, more]);
 
-    /// <summary>Says whether one of its commands has this option.</summary>
+    /// <summary>Returns whether any command in this remedy has the given option.</summary>
     public bool Uses(string? option) =>
         _lines.SelectMany(line => line.Parts).Any(part => part.Command?.Options.Any(each => each.Name == option) == true);
 
@@ -75,7 +77,7 @@ internal sealed class Remedy : IReadOnlyList<string>
     public override string ToString() => string.Join('\n', _lines);
 }
 
-/// <summary>One line of a remedy: words, and commands between them.</summary>
+/// <summary>One line of a remedy, made of text and commands.</summary>
 internal sealed class RemedyStep(IReadOnlyList<RemedyPart> parts)
 {
     public static RemedyStep Empty { get; } = new([]);
@@ -96,7 +98,7 @@ internal sealed class RemedyStep(IReadOnlyList<RemedyPart> parts)
     public override string ToString() => string.Concat(parts);
 }
 
-/// <summary>Either words, or a command that a person can copy.</summary>
+/// <summary>A part of a remedy step: either text, or a command that a user can copy.</summary>
 internal sealed record RemedyPart(string Words, Advice? Command)
 {
     public override string ToString() => Command?.ToString() ?? Words;

@@ -2,18 +2,21 @@ using System.Globalization;
 
 namespace Quorum.Foundation;
 
-/// <summary>The time at which a run's job or its credentials end. The run stops by itself before that, with every node up.</summary>
-/// <param name="what">Completes "at 12:00", such as <c>the job ends</c>.</param>
+/// <summary>
+/// A run's deadline: the time when its CI job times out or its credentials expire. The run stops itself before the deadline, with every
+/// node running.
+/// </summary>
+/// <param name="what">What happens at the deadline, for use in messages, e.g. <c>the job ends</c>.</param>
 internal sealed class RunEnd(DateTimeOffset at, string what)
 {
     public const string JobVariable = "QUORUM_JOB_ENDS", CredentialsVariable = "AWS_CREDENTIAL_EXPIRATION";
 
-    /// <summary>A run needs this long to clean up, to free the lock and to write its report.</summary>
+    /// <summary>The time that a run needs to clean up, release the lock and write its report.</summary>
     private static readonly TimeSpan Margin = TimeSpan.FromMinutes(5);
 
     private static readonly AsyncLocal<RunEnd?> Running = new();
 
-    /// <summary>The runner sets it for a command that changes a cluster. It is null when no end is known.</summary>
+    /// <summary>The current deadline, or null if none is known. The runner sets it for commands that change a cluster.</summary>
     public static RunEnd? Current
     {
         get => Running.Value;
@@ -22,28 +25,29 @@ internal sealed class RunEnd(DateTimeOffset at, string what)
 
     public DateTimeOffset StopsAt => at - Margin;
 
-    /// <summary>The run has restarted a slot, or has seen its long work copy bytes. So another run would get further.</summary>
+    /// <summary>Whether the run has restarted a slot or copied data. If so, another run can be expected to get further.</summary>
     public bool HasProgressed { get; set; }
 
-    /// <param name="usesAws">False on the embedded AWS, where the shell's credentials mean nothing.</param>
-    /// <exception cref="StageException">The job's end is no time.</exception>
+    /// <param name="usesAws">False on the embedded AWS, which does not use the shell's credentials.</param>
+    /// <exception cref="StageException">The job's deadline is not a valid time.</exception>
     public static RunEnd? Read(Func<string, string?> variable, bool usesAws)
     {
         var text = variable(JobVariable);
         var job = TimeOf(text);
         if (job is null && !string.IsNullOrEmpty(text))
-            throw new StageException($"{JobVariable} is no time.", "give it seconds since 1970, or a time such as 2027-01-31T18:00:00Z");
+            throw new StageException(
+                $"{JobVariable} is not a valid time.", "set it to seconds since 1970, or to a time such as 2027-01-31T18:00:00Z");
 
-        // Credentials that are not in the environment renew themselves.
+        // Only session credentials in environment variables set a deadline. Other credentials are renewed automatically.
         var hasSession = usesAws && !string.IsNullOrEmpty(variable("AWS_SESSION_TOKEN"));
         var credentials = hasSession ? TimeOf(variable(CredentialsVariable)) : null;
-        if (credentials is { } expiry && !(job <= expiry)) return new(expiry, "the credentials end");
+        if (credentials is { } expiry && !(job <= expiry)) return new(expiry, "the credentials expire");
 
         return job is { } end ? new(end, "the job ends") : null;
     }
 
     /// <param name="work">What the time is needed for.</param>
-    /// <exception cref="OutOfTimeException">Less time is left.</exception>
+    /// <exception cref="OutOfTimeException">The remaining time is shorter than the time needed.</exception>
     public void Require(DateTimeOffset now, TimeSpan needed, string work)
     {
         if (now + needed > StopsAt) throw Stop($"too little time is left for {work}");
@@ -62,8 +66,11 @@ internal sealed class RunEnd(DateTimeOffset at, string what)
     }
 }
 
-/// <summary>Like Ctrl+C, this is no failure of the work. So it is no <see cref="StageException"/> until the command has ended.</summary>
+/// <summary>
+/// Stops a run that is near its deadline. Like Ctrl+C, this does not mean that the work failed, so it is converted to a
+/// <see cref="StageException"/> only after the command has stopped.
+/// </summary>
 internal sealed class OutOfTimeException(string message) : Exception(message)
 {
-    public StageException AsFailure() => new(Message, $"{Advice.Again} goes on from here", this);
+    public StageException AsFailure() => new(Message, $"to resume, run {Advice.Again}", this);
 }

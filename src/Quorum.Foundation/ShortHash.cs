@@ -3,7 +3,7 @@ using System.Text;
 
 namespace Quorum.Foundation;
 
-/// <summary>Tells two contents apart in a record that has little room.</summary>
+/// <summary>A short hash for detecting changed content, for records that have little space.</summary>
 internal static class ShortHash
 {
     private const int Bytes = 8;

@@ -56,7 +56,7 @@ public sealed class InputException(IReadOnlyList<InputProblem> problems)
 
     private static Remedy WayOutOf(IReadOnlyList<InputProblem> problems) => problems.All(problem => problem.Instead is not null)
         ? problems.Aggregate(Advice.Again, (again, problem) => again.With($"--{InputProblem.Kebab(problem.Parameter)}", problem.Instead))
-        : (Remedy)$"correct it and run again; {Advice.Help} says what each parameter is";
+        : (Remedy)$"correct the input and run again; for a description of each parameter, run {Advice.Help}";
 }
 
 /// <param name="Parameter">Name without dashes, e.g. <c>ZoneCount</c>.</param>

@@ -4,19 +4,18 @@ using System.Runtime.CompilerServices;
 namespace Quorum.Foundation;
 
 /// <summary>
-/// The one way to wait for something: look, pause and look again, until a limit. A wait is never silent, because the
-/// progress display shows every one that lasts.
+/// Polls for a condition until a timeout. All waiting uses this class, so that the progress display can show every long wait.
 /// </summary>
-/// <param name="what">Completes "waiting for", e.g. <c>the bastion's agent</c>.</param>
-/// <param name="pause">Gives the pause after a look. The first look is number 1.</param>
+/// <param name="what">The text that follows "waiting for" in the progress display, e.g. <c>the bastion's agent</c>.</param>
+/// <param name="pause">Returns the pause after the poll with the given number, starting at 1.</param>
 internal sealed class Wait(string what, TimeSpan limit, Func<int, TimeSpan> pause, IClock clock)
 {
-    /// <summary>The limit of a wait that ends by a rule of its own.</summary>
+    /// <summary>Disables the timeout, for a caller that decides itself when to stop waiting.</summary>
     public static readonly TimeSpan NoLimit = TimeSpan.MaxValue;
 
     /// <summary>
-    /// The waits that are under way, each with its start time. The display of the running command sets this, and each
-    /// wait of that command adds itself while it lasts.
+    /// The active waits and their start times. The running command's display creates the dictionary, and each wait is listed in it until
+    /// the wait finishes.
     /// </summary>
     public static readonly AsyncLocal<ConcurrentDictionary<Wait, DateTimeOffset>?> UnderWay = new();
 
@@ -29,15 +28,15 @@ internal sealed class Wait(string what, TimeSpan limit, Func<int, TimeSpan> paus
     {
     }
 
-    /// <summary>Returns growing pauses, for something that may take a moment or an hour.</summary>
+    /// <summary>Returns an exponential backoff, for an operation that may take seconds or an hour.</summary>
     public static Func<int, TimeSpan> Growing(TimeSpan first, TimeSpan longest) =>
         looks => first * Math.Min(Math.Pow(Growth, looks - 1), longest / first);
 
     /// <summary>
-    /// Makes this a wait for long work, such as a snapshot. Its limit then counts from the last change of the work's state, and it ends
-    /// before the run's job does.
+    /// Records the current state of a long operation, such as a snapshot. From then on, the timeout restarts whenever the state changes,
+    /// and the wait also stops before the run's deadline.
     /// </summary>
-    /// <returns>True when the state differs from the last one.</returns>
+    /// <returns>True if the state has changed since the previous call.</returns>
     public bool NoteWork(object state)
     {
         var hasMoved = _work?.Equals(state) == false;
@@ -56,8 +55,7 @@ internal sealed class Wait(string what, TimeSpan limit, Func<int, TimeSpan> paus
     }
 
     /// <summary>
-    /// Yields the time waited so far before each look. The first look is at once, and the last one ends after the
-    /// limit.
+    /// Yields the elapsed time before each poll. The first poll is immediate. The sequence stops when a poll finishes after the timeout.
     /// </summary>
     public async IAsyncEnumerable<TimeSpan> LooksAsync([EnumeratorCancellation] CancellationToken cancellation)
     {
@@ -81,7 +79,7 @@ internal sealed class Wait(string what, TimeSpan limit, Func<int, TimeSpan> paus
         }
     }
 
-    /// <returns>False when the limit came first.</returns>
+    /// <returns>False if the wait timed out.</returns>
     public ValueTask<bool> UntilAsync(Func<Task<bool>> holds, CancellationToken cancellation) =>
         LooksAsync(cancellation).AnyAsync(async (_, _) => await holds(), CancellationToken.None);
 }

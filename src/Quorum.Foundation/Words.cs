@@ -4,13 +4,13 @@ namespace Quorum.Foundation;
 internal static class Words
 {
     /// <summary>Returns <c>1 set</c> or <c>4 sets</c>.</summary>
-    /// <param name="many">The plural, where an added s is wrong.</param>
+    /// <param name="many">The plural, if it is not formed by adding an s.</param>
     public static string Count(long number, string one, string? many = null) =>
         number == 1 ? $"1 {one}" : $"{number} {many ?? one + "s"}";
 
     /// <summary>Returns <c>a, b and 3 more</c>.</summary>
-    /// <param name="most">How many names are shown.</param>
-    /// <param name="none">Stands for an empty list.</param>
+    /// <param name="most">The maximum number of names to show.</param>
+    /// <param name="none">The text to return for an empty list.</param>
     public static string List(IEnumerable<string> names, int most = int.MaxValue, string none = "")
     {
         var all = names.ToList();
@@ -20,7 +20,7 @@ internal static class Words
         return all.Count > most ? $"{shown} and {all.Count - most} more" : shown;
     }
 
-    /// <summary>Returns a rounded time for a limit or a reason. <see cref="Durations.Text"/> writes a measured time.</summary>
+    /// <summary>Formats a rounded duration, such as a timeout. For a measured duration, use <see cref="Durations.Text"/>.</summary>
     public static string Span(TimeSpan time) => time.TotalMinutes switch
     {
         < 2 => $"{time.TotalSeconds:0} s",

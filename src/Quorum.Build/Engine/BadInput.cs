@@ -10,13 +10,13 @@ using Quorum.Settings;
 namespace Quorum.Build.Engine;
 
 /// <summary>
-/// Says what is wrong before any target runs, also to GitHub Actions, which sees no target's failure then.
+/// Reports invalid input before any target runs. GitHub Actions is notified here too, because no target has failed yet.
 /// </summary>
 internal static class BadInput
 {
     private const int ExitCode = 255;
 
-    /// <summary>Refuses input that is found wrong before the engine starts.</summary>
+    /// <summary>Refuses invalid input that is detected before Nuke starts.</summary>
     /// <returns>The exit code.</returns>
     public static int Refuse(BuildInput input, StageException error)
     {
@@ -24,7 +24,9 @@ internal static class BadInput
         return ExitCode;
     }
 
-    /// <summary>Tells Actions, and returns the error for the engine, which prints the message alone.</summary>
+    /// <summary>
+    /// Reports the error to GitHub Actions. Returns an exception with the full text as its message, because Nuke prints only the message.
+    /// </summary>
     public static StageException Report(BuildInput input, StageException error)
     {
         if (error is InputException refusal) error = input.Located(refusal);
@@ -34,7 +36,7 @@ internal static class BadInput
     }
 
     /// <summary>
-    /// Warns on the error output, because programs read the output of <c>Status --json</c> and <c>Curl</c>.
+    /// Prints warnings to standard error, because programs read the standard output of <c>Status --json</c> and <c>Curl</c>.
     /// </summary>
     public static void Warn(QuorumSettings settings, BuildInput input, IEnumerable<Command> commands)
     {
@@ -50,12 +52,12 @@ internal static class BadInput
         }
     }
 
-    /// <summary>Checks the values that are right or wrong depending on which targets run.</summary>
-    /// <exception cref="InputException">One of them is wrong. It also has the wrong settings.</exception>
+    /// <summary>Checks the values whose validity depends on which targets run.</summary>
+    /// <exception cref="InputException">A value is invalid. The exception also lists any invalid settings.</exception>
     public static void CheckAgainst(
         IReadOnlyCollection<ExecutableTarget> plan, IEnumerable<Command> commands, BuildInput input)
     {
-        // Nuke passes over a name that it cannot skip, and runs everything.
+        // If --skip names a target that cannot be skipped, Nuke ignores the name and runs every target.
         var possible = plan.Where(target => !target.Invoked).Select(target => target.Name).ToList();
         var expected = possible.Count == 0
             ? "this run has no other target"
@@ -70,11 +72,11 @@ internal static class BadInput
         if (problems.Count > 0) throw new InputException([.. GivenSettings.AllProblems(input), .. problems]);
     }
 
-    /// <summary>Names the checkout's commit after a target's name. It is empty without git, and outside of a job.</summary>
+    /// <summary>Returns the suffix " (run at COMMIT)" for a target's name. The suffix is empty without git or outside a CI job.</summary>
     public static string RunAt(string root) =>
         Invocation.Current is { IsJob: true } && RunReporter.CommitOf(root) is { } commit ? $" (run at {commit})" : "";
 
-    /// <summary>Tells Actions of a failure that no stage reports, by annotation, summary and output.</summary>
+    /// <summary>Reports a failure that belongs to no stage to GitHub Actions, as annotations, a job summary and a step output.</summary>
     public static void ToActions(StageException error, string headline)
     {
         var github = new GitHubActions(Environment.GetEnvironmentVariable, Console.Out, Redaction.Shared);

@@ -14,7 +14,7 @@ internal static class BuildMembers
     private const BindingFlags Declared = BindingFlags.Public | BindingFlags.NonPublic
         | BindingFlags.Instance | BindingFlags.Static | BindingFlags.DeclaredOnly;
 
-    /// <summary>No member declares these parameters. The engine asks for them by name.</summary>
+    /// <summary>Parameters that Nuke looks up by name and that no member declares.</summary>
     private static readonly BuildParameter[] Undeclared =
     [
         new("Strict", ParameterKind.Switch) { OfEngine = true },
@@ -24,7 +24,7 @@ internal static class BuildMembers
 
     public static BuildShape ShapeOf(Type build) => ShapeOf(build, _ => true);
 
-    /// <summary>Returns what the team has added, without the members of Quorum and of the engine.</summary>
+    /// <summary>Returns the targets and parameters that the team has added, without those of Quorum and Nuke.</summary>
     public static BuildShape TeamsPartOf(Type build) => ShapeOf(build, IsTeams);
 
     public static bool IsTeams(Type type) =>
@@ -62,7 +62,7 @@ internal static class BuildMembers
         var item = type.GetElementType() ?? Nullable.GetUnderlyingType(type) ?? type;
         var kind = member.GetCustomAttribute<ReadAsAttribute>()?.Kind ?? KindOf(name, type, item);
 
-        // An attribute such as [Solution] makes its value in a way of its own.
+        // An attribute such as [Solution] creates its value itself, without a type converter.
         var isConverted = item != typeof(string) && attribute.GetType() == typeof(ParameterAttribute);
         var form = isConverted ? new ValueForm(item, Choices(item)) : new ValueForm(typeof(string));
         char? separator = attribute.Separator is [var only] ? only : null;
@@ -117,8 +117,8 @@ internal static class BuildMembers
     }
 
     /// <summary>
-    /// Lists the values of the types that are checked by name. Their converters cannot check them: an enum's takes any
-    /// number, and a host's creates the engine's only host.
+    /// Lists the allowed names for an enum, a Nuke enumeration or a host. Type converters cannot validate these values: the enum converter
+    /// accepts any number, and the host converter creates Nuke's singleton host as a side effect.
     /// </summary>
     private static string[]? Choices(Type type)
     {

@@ -10,17 +10,17 @@ using Spectre.Console;
 namespace Quorum.Build.Engine;
 
 /// <summary>
-/// One run of the build as a process: it hands the commands to the runner, passes Ctrl+C on, and writes the end.
+/// One run of the build process. Passes commands to the runner, forwards Ctrl+C, and prints the final summary.
 /// </summary>
 internal sealed class BuildSession
 {
     private static readonly TimeSpan InterruptLimit = TimeSpan.FromSeconds(60);
 
-    // Pulumi finishes the resources that it has begun. Ended earlier, it leaves its lock, and resources that its state
-    // does not know.
+    // Pulumi needs time to finish the resource operations in progress. If it is killed earlier, it leaves behind its lock and resources
+    // that are missing from its state.
     private static readonly TimeSpan PulumiInterruptLimit = TimeSpan.FromMinutes(20);
 
-    // As a shell reports a program that the signal ended.
+    // The exit codes that a shell reports for a program that was terminated by these signals.
     private const int EndedBySigInt = 130, EndedBySigTerm = 143;
 
     private readonly CancellationTokenSource _interrupted = new();
@@ -33,7 +33,7 @@ internal sealed class BuildSession
     private readonly bool _hasView;
     private Command? _running;
 
-    /// <param name="everything">Shows each item of each stage, as <c>--verbosity verbose</c> asks.</param>
+    /// <param name="everything">Whether to show every item of every stage, as with <c>--verbosity verbose</c>.</param>
     public BuildSession(QuorumSettings settings, BuildInput input, IReadOnlyList<Command> plan, bool everything, bool hasOwnTargets)
     {
         Commands = new(input);
@@ -53,7 +53,7 @@ internal sealed class BuildSession
 
     public QuorumSettings Settings => _runner.Context.Settings;
 
-    /// <summary>Exit code of a target that tells kinds of failure apart; null leaves it to Nuke.</summary>
+    /// <summary>The exit code, for a target that distinguishes kinds of failure. If null, Nuke chooses the code.</summary>
     public int? ExitCode { get; set; }
 
     public TargetCommands Commands { get; }
@@ -78,21 +78,21 @@ internal sealed class BuildSession
         }
     }
 
-    /// <summary>Long work of a view, with its progress shown.</summary>
+    /// <summary>Runs a long operation of a read-only command and shows its progress.</summary>
     public Task<T> ProgressAsync<T>(Func<IProgress<StageProgress>, Task<T>> work) =>
         LiveProgress.RunAsync(_console, SystemClock.Instance, work, _display.ShowsEverything);
 
-    /// <summary>A line after everything else, e.g. the test counts.</summary>
+    /// <summary>Adds a line that is printed after all other output, e.g. the test counts.</summary>
     public void SayLast(string line) => _last.Add(line);
 
-    /// <summary>A start of the embedded AWS for a view says nothing about what that view has found.</summary>
+    /// <summary>Returns whether an outcome deserves a report. Merely starting the embedded AWS for a read-only command does not.</summary>
     private bool IsWorthAReport(StageOutcome outcome) =>
         !_hasView || outcome.Stage != "LocalUp" || outcome.Result == StageResult.Failed;
 
-    /// <summary>The end of the build: the summary, the reports, and which targets did not run.</summary>
+    /// <summary>Prints the summary, writes the reports, and lists the targets that did not run.</summary>
     public void Finish(IReadOnlyCollection<string> skipped, IReadOnlyCollection<string> notRun)
     {
-        // A target of the team may have failed between two commands, with the lock held.
+        // The lock may still be held, if one of the team's own targets failed between two commands.
         _runner.DisposeAsync().AsTask().GetAwaiter().GetResult();
         var reports = new RunReports(Settings, _runner.Results, _runner.Subject, _console);
         var outcomes = _display.Outcomes;
@@ -107,8 +107,8 @@ internal sealed class BuildSession
         foreach (var signal in _signals) signal.Dispose();
     }
 
-    // Nuke has its own handler for Ctrl+C, which would end the build while the stage still runs. The runtime calls the
-    // latest handler first, and the next one when that returns. So this handler never returns.
+    // This handler never returns, to keep Nuke's own Ctrl+C handler from ending the build while a stage is still running. The runtime calls
+    // the newest handler first, and calls the next only after the first has returned.
     private void Interrupt(PosixSignalContext context)
     {
         context.Cancel = true;
@@ -119,19 +119,19 @@ internal sealed class BuildSession
         if (!command.RunsUntilInterrupted)
         {
             ExitCode = code;
-            Console.Error.WriteLine("Interrupted: stopping after the present step; once more ends at once.");
+            Console.Error.WriteLine("Interrupted: stopping after the current step. Press Ctrl+C again to exit immediately.");
         }
 
         var changesStack = command.Effect == Effect.ChangesStack || _runner.Context.IsUpdatingTheStack;
         var runsPulumi = Settings.Cloud == CloudKind.Aws && changesStack;
         _ = _interrupted.CancelAsync();
         if (runsPulumi)
-            Console.Error.WriteLine("Pulumi first finishes the resources that it has begun. That can take minutes.");
+            Console.Error.WriteLine("Pulumi first finishes the resource changes that are in progress. That can take minutes.");
 
         var limit = runsPulumi ? PulumiInterruptLimit : InterruptLimit;
         Thread.Sleep(limit);
         Console.Error.WriteLine(
-            $"It did not stop within {limit.TotalSeconds:0} s and was killed. Run the same command to continue.");
+            $"The command did not stop within {limit.TotalSeconds:0} s and was killed. Run the same command to continue.");
         Environment.Exit(code);
     }
 }

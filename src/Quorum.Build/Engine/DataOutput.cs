@@ -5,7 +5,7 @@ using Spectre.Console;
 
 namespace Quorum.Build.Engine;
 
-/// <summary>Keeps the standard output for the result of a command that programs read.</summary>
+/// <summary>Reserves standard output for a command's machine-readable result.</summary>
 internal static class DataOutput
 {
     private static TextWriter? _reserved;
@@ -13,12 +13,13 @@ internal static class DataOutput
     /// <summary>The standard output.</summary>
     public static TextWriter Writer => _reserved ?? Console.Out;
 
-    /// <summary>The standard output with a layout.</summary>
+    /// <summary>The standard output as a console that can render tables and colours.</summary>
     public static IAnsiConsole Screen =>
         Reporting.Terminal.Create(Writer, Console.IsOutputRedirected, Environment.GetEnvironmentVariable);
 
     /// <summary>
-    /// If the run asks for data, all else goes to the error output from now on. Actions reads its commands there too.
+    /// Redirects all other output to standard error if the run prints machine-readable data. GitHub Actions also reads workflow commands
+    /// from standard error.
     /// </summary>
     public static void ReserveFor(BuildInput input)
     {

@@ -8,18 +8,18 @@ using Quorum.Settings;
 namespace Quorum.Build.Engine;
 
 /// <summary>
-/// Makes the engine see what the reader has read, in the place of the real command line, environment and files.
+/// Gives Nuke the input that Quorum has already parsed, instead of the real command line, environment and files.
 /// </summary>
 /// <remarks>
-/// The engine has no public way to do this, so all use of its internals is here. Nothing runs with an engine that lacks
-/// one of them.
+/// Nuke has no public API for this, so all use of Nuke's internals is in this class. The build refuses to run with a Nuke version that
+/// lacks one of these internals.
 /// </remarks>
 internal static class EngineInput
 {
     private const BindingFlags Any =
         BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.Static;
 
-    /// <summary>Reads what this process was given, and registers the secrets in it for redaction.</summary>
+    /// <summary>Reads this process's input, and registers its secrets for redaction.</summary>
     public static BuildInput Read(BuildShape build)
     {
         var sources = InputSources.OfThisProcess();
@@ -32,10 +32,9 @@ internal static class EngineInput
     }
 
     /// <summary>
-    /// Call this before any member of <see cref="NukeBuild"/>. Programs that the build starts keep the real
-    /// environment.
+    /// Passes the input to Nuke. Call this before any member of <see cref="NukeBuild"/>. Child processes still get the real environment.
     /// </summary>
-    /// <exception cref="StageException">A secret cannot be decrypted, or the engine's version is unknown.</exception>
+    /// <exception cref="StageException">A secret cannot be decrypted, or the Nuke version is not supported.</exception>
     public static void HandOver(BuildInput input)
     {
         var values = input.Values
@@ -51,7 +50,7 @@ internal static class EngineInput
         HostFinder.StartEngine(variables);
     }
 
-    /// <summary>Keeps the engine from reading files by itself. Call it before the build's first event.</summary>
+    /// <summary>Prevents Nuke from reading parameter files itself. Call this before the build's first event.</summary>
     public static void ReplaceOwnReaders(NukeBuild build, params IBuildExtension[] ours)
     {
         const string reader = "ArgumentsFromParametersFileAttribute";
@@ -61,7 +60,7 @@ internal static class EngineInput
         var removed = extensions.RemoveAll(extension => extension.GetType().Name == reader);
         if (removed == 0) throw Lacks(reader);
 
-        // Even when it is off, telemetry looks for the SDK named in the working folder's global.json, and complains.
+        // Even when disabled, Nuke's telemetry looks for the SDK named in the working folder's global.json, and complains if it is missing.
         extensions.RemoveAll(extension => extension.GetType().Name == "TelemetryAttribute");
 
         foreach (var each in ours)
@@ -72,8 +71,8 @@ internal static class EngineInput
     }
 
     /// <summary>
-    /// Keeps the engine from finding a target, by narrowing the filter that the compiler caches for its search. Unlike
-    /// the rest, this may fail quietly: the engine then refuses the build, and asks to make the team's target public.
+    /// Hides a target from Nuke by replacing the cached delegate that Nuke uses to find targets. This method may fail silently. In that
+    /// case Nuke refuses the build and asks the team to make its target public.
     /// </summary>
     public static void HideTarget(PropertyInfo target)
     {
@@ -88,7 +87,7 @@ internal static class EngineInput
         cache.SetValue(null, (MemberInfo member) => member != target && isTarget(member));
     }
 
-    /// <summary>Whether the engine only lists the words that may follow a half-typed command, and then ends.</summary>
+    /// <summary>Whether Nuke was started only to list shell completions.</summary>
     private static bool OnlyCompletes => Environment.GetCommandLineArgs() is [_, ":complete", ..];
 
     private static void RegisterSecrets(GivenValue value)
@@ -110,7 +109,9 @@ internal static class EngineInput
         parser.SetValue(null, Activator.CreateInstance(parser.FieldType, [arguments]));
     }
 
-    /// <summary>The engine keeps the dictionary itself, so it also sees the variables that are added later.</summary>
+    /// <summary>
+    /// Replaces the environment that Nuke sees. Nuke keeps a reference to the dictionary, so it also sees variables added later.
+    /// </summary>
     private static void ReplaceEnvironment(Dictionary<string, string> variables)
     {
         var service = typeof(NukeBuild).Assembly.GetType("Nuke.Common.ParameterService");
@@ -123,12 +124,12 @@ internal static class EngineInput
     {
         var passwords = new Dictionary<string, string>();
 
-        // Secrets come last, because asking for their password starts the engine.
+        // Secrets come last, because prompting for their password initializes Nuke.
         foreach (var value in values.Where(value => value.Items.Count > 0).OrderBy(value => value.IsEncrypted))
         {
             var words = Words(value).Select(word => Resolved(value, word));
 
-            // Where a parameter has no separator, the engine splits at the null character.
+            // If a parameter has no separator, Nuke splits its value at the null character.
             variables[value.Parameter.Name] = string.Join(value.Parameter.Separator ?? '\0', words);
         }
 
@@ -141,8 +142,8 @@ internal static class EngineInput
     }
 
     /// <summary>
-    /// Repeats a value of the command line as arguments, although every value is among the variables. Only an argument
-    /// can say "skip all", and <c>--continue</c> compares the arguments of two runs.
+    /// Converts a command-line value back to arguments for Nuke. Passing it only as a variable is not enough: only an argument can express
+    /// "skip all", and <c>--continue</c> compares the arguments of two runs.
     /// </summary>
     private static IEnumerable<string> Arguments(GivenValue value)
     {
@@ -171,10 +172,10 @@ internal static class EngineInput
             Redaction.Shared.Add(secret);
             return secret;
         }
-        // The engine throws InvalidOperationException where nobody can be asked for the password.
+        // Nuke throws InvalidOperationException when it cannot prompt for the password.
         catch (Exception error) when (error is TargetInvocationException or InvalidOperationException)
         {
-            const string right = "expected a value that nuke :secrets has encrypted, and its password";
+            const string right = "expected a value that was encrypted with 'nuke :secrets', and the password to decrypt it";
             throw new InputException([new(value.Parameter.Name, InputProblem.Secret, right) { Place = value.Place }]);
         }
     }
@@ -183,6 +184,6 @@ internal static class EngineInput
 
     private static StageException Lacks(string name) => new(
         $"Nuke.Common {typeof(NukeBuild).Assembly.GetName().Version} has no {name}, "
-            + "so the parameters cannot be passed to it.",
+            + "so Quorum cannot pass the parameters to Nuke.",
         "use a version of Nuke.Common from 8.0 to 10.1");
 }

@@ -10,20 +10,19 @@ using Nuke.Common.Execution;
 namespace Quorum.Build.Engine;
 
 /// <summary>
-/// Finds out where the build runs, such as in a terminal or in GitHub Actions. The engine does that by loading every
-/// type of every loaded assembly, which takes a quarter of its start. This class asks the same hosts, but finds them in
-/// the metadata.
+/// Detects where the build runs, such as in a terminal or in GitHub Actions. Nuke's own detection loads every type of every loaded
+/// assembly, which takes a quarter of its startup time. This class finds the same host types in the assembly metadata.
 /// </summary>
 internal sealed class HostFinder : TypeConverter
 {
-    /// <summary>The engine requires each host X to have a static property IsRunningX.</summary>
+    /// <summary>Nuke requires each host X to have a static property IsRunningX.</summary>
     private const string Getter = "get_IsRunning";
 
     /// <summary>
-    /// Starts the engine without its own search. The engine skips the search when its parameter Host has a value, and
-    /// hands that value to a converter, which is this class for the moment.
+    /// Starts Nuke without its slow host detection. When the Host parameter has a value, Nuke skips the detection and calls a type
+    /// converter instead. This class is temporarily registered as that converter.
     /// </summary>
-    /// <param name="variables">The environment as the engine sees it.</param>
+    /// <param name="variables">The environment as Nuke sees it.</param>
     public static void StartEngine(Dictionary<string, string> variables)
     {
         if (!variables.TryAdd(nameof(Host), "automatic")) return;
@@ -32,7 +31,7 @@ internal sealed class HostFinder : TypeConverter
         _ = NukeBuild.Host;
         TypeDescriptor.RemoveProvider(converter, typeof(Host));
 
-        // The runtime has cached this converter. Nuke 10.1 needs its own again, or it cannot make its schema.
+        // Clear our converter from the runtime's cache. Nuke 10.1 needs its own converter to generate its schema.
         TypeDescriptor.Refresh(typeof(Host));
         variables.Remove(nameof(Host));
     }
@@ -63,7 +62,7 @@ internal sealed class HostFinder : TypeConverter
         return belongsToHost && getter.Invoke(null, null) is true;
     }
 
-    /// <summary>A build server comes first, then an IDE. The plain terminal is last, because it always runs.</summary>
+    /// <summary>Ranks a build server first, then an IDE. The plain terminal is last, because it always matches.</summary>
     private static int Rank(Type host)
     {
         if (host == typeof(Terminal)) return 2;

@@ -3,15 +3,14 @@ using System.Runtime;
 namespace Quorum.Build.Engine;
 
 /// <summary>
-/// Speeds up short runs, which spend most of their time compiling their own code. The runtime records what a target
-/// needed, and next time compiles that ahead on another core. This begins before the input is read, because that core
-/// is idle then.
+/// Speeds up short runs, which spend most of their time in JIT compilation. The runtime records which methods a target needed, and on the
+/// next run precompiles them on another core. Precompiling starts before the input is read, while that core is idle.
 /// </summary>
 internal static class JitProfile
 {
     private static bool _isKept;
 
-    /// <summary>The runtime does not lock the file, so each run works on a copy of its own.</summary>
+    /// <summary>Starts JIT profiling. Each run uses its own copy of the profile, because the runtime does not lock the file.</summary>
     public static void Start()
     {
         var words = Environment.GetCommandLineArgs();
@@ -27,15 +26,15 @@ internal static class JitProfile
         ProfileOptimization.SetProfileRoot(folder);
         ProfileOptimization.StartProfile(Path.GetFileName(own));
 
-        // The runtime has read the copy, and a killed run must leave nothing behind.
+        // The runtime has already read the copy. Delete it now, so that a killed run leaves no file behind.
         if (File.Exists(own)) IfPossible(() => File.Delete(own));
 
         AppDomain.CurrentDomain.ProcessExit += (_, _) => IfPossible(() => Finish(own, shared));
     }
 
     /// <summary>
-    /// Saves this run's profile for the next run. Call it once the input is accepted, because a refused run or a dry
-    /// run would replace the profile with its own short one.
+    /// Saves this run's JIT profile for the next run. Call this only after the input is accepted, so that a refused run or a dry run does
+    /// not replace the full profile with a short one.
     /// </summary>
     public static void Keep() => _isKept = true;
 

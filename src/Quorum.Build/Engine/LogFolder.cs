@@ -5,8 +5,7 @@ using Quorum.Settings;
 namespace Quorum.Build.Engine;
 
 /// <summary>
-/// Gives a run beside another one a log folder of its own. The engine locks its log file, and Status must work during
-/// a Deploy.
+/// Gives each concurrent run its own log folder. Nuke locks its log file, but Status must work during a Deploy.
 /// </summary>
 internal static class LogFolder
 {
@@ -16,8 +15,8 @@ internal static class LogFolder
     private static FileStream? _claim;
 
     /// <summary>
-    /// Claims the first folder that no other run has: the usual one, or one inside it. Ends a run that may not write
-    /// there.
+    /// Claims the first log folder that no other run is using: the default folder or one of its subfolders. Exits the process if it has no
+    /// write permission.
     /// </summary>
     public static AbsolutePath Claim(AbsolutePath usual, BuildInput input)
     {
@@ -33,7 +32,7 @@ internal static class LogFolder
             }
             catch (IOException) when (run < MostRuns)
             {
-                // Another run has this one.
+                // Another run is using this folder.
             }
             catch (UnauthorizedAccessException denied)
             {

@@ -5,14 +5,14 @@ using Quorum.Foundation;
 
 namespace Quorum.Build.Engine;
 
-/// <summary>Protects a team's target whose name a later release of Quorum has taken too.</summary>
+/// <summary>Protects a team's target when a later Quorum release adds a target with the same name.</summary>
 internal static class OwnTargets
 {
     private const BindingFlags OfInstances = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance;
 
     /// <summary>
-    /// The engine refuses a build whose private target is named like one of an interface. <c>Shipper</c> cannot leave
-    /// its interface, because other teams refer to it there.
+    /// Hides Quorum's <c>Shipper</c> target if the team has its own. Nuke refuses a build in which a private target has the same name as an
+    /// interface's target. Quorum's target must stay in its interface, because other teams refer to it there.
     /// </summary>
     public static void PreferOwnShipper(Type build)
     {
@@ -22,8 +22,11 @@ internal static class OwnTargets
             EngineInput.HideTarget(typeof(IApplications).GetProperty(name)!);
     }
 
-    /// <summary>In C#, a member of the base class wins over that of an interface, so ours would run in its place.</summary>
-    /// <exception cref="StageException">The plan has such a target.</exception>
+    /// <summary>
+    /// Refuses the run if a Quorum target would run instead of the team's target of the same name. That happens because in C# a base class
+    /// member takes precedence over an interface member.
+    /// </summary>
+    /// <exception cref="StageException">The execution plan contains a target with such a name conflict.</exception>
     public static void RefuseReplaced(Type build, IEnumerable<ExecutableTarget> plan)
     {
         foreach (var name in plan.Select(target => target.Name))
@@ -33,8 +36,8 @@ internal static class OwnTargets
 
             var forward = $"public new Target {name} => _ => _.Inherit<{component.Name}>(own => own.{name});";
             throw new StageException(
-                $"Quorum has a target {name} too, and it would run in the place of yours in {component.Name}.",
-                $"rename yours, or add this to the class {build.Name}: {forward}");
+                $"Quorum also has a target named {name}, which would run instead of your target in {component.Name}.",
+                $"rename your target, or add this to the class {build.Name}: {forward}");
         }
     }
 

@@ -13,7 +13,7 @@ using Quorum.Updates;
 namespace Quorum.Build.Engine;
 
 /// <summary>
-/// Begins and ends the session of any build that has one of our components. The engine runs one build in a process.
+/// Starts and finishes the session for any build that uses a Quorum component. Nuke runs one build per process.
 /// </summary>
 internal sealed class QuorumRun(NukeBuild build, BuildInput input)
     : IOnBuildCreated, IOnBuildInitialized, IOnTargetFailed, IOnBuildFinished
@@ -24,13 +24,13 @@ internal sealed class QuorumRun(NukeBuild build, BuildInput input)
     public static BuildSession Session =>
         _session ?? throw new InvalidOperationException("The settings are read before the first target runs.");
 
-    /// <summary>After the engine has answered --help, and before the build's own <c>OnBuildInitialized</c>.</summary>
+    /// <summary>Runs this extension after Nuke has handled --help, and before the build's own <c>OnBuildInitialized</c>.</summary>
     public float Priority => -1000;
 
-    /// <summary>What this process was given. The first call reads it, and ends the process when it is wrong.</summary>
+    /// <summary>Returns this process's input. The first call reads the input, and exits the process if it is invalid.</summary>
     public static BuildInput Input(Type build) => _input ??= Read(build);
 
-    /// <summary>Call it while the targets are defined: the engine has read no file yet.</summary>
+    /// <summary>Attaches Quorum to the build. Call this while the targets are being defined, before Nuke reads any file.</summary>
     public static ITargetDefinition Join(NukeBuild build, ITargetDefinition target)
     {
         var input = Input(build.GetType());
@@ -44,7 +44,7 @@ internal sealed class QuorumRun(NukeBuild build, BuildInput input)
         IReadOnlyCollection<ExecutableTarget> executableTargets, IReadOnlyCollection<ExecutableTarget> executionPlan)
     {
         RedactedLog.Install(Redaction.Shared);
-        // The variable is for tests, which look for single steps: the engine's verbose output would be in their way.
+        // QUORUM_PROGRESS lets tests see every step without also getting Nuke's verbose output.
         var everything = NukeBuild.Verbosity == Verbosity.Verbose
             || Environment.GetEnvironmentVariable("QUORUM_PROGRESS") == "all";
         try
@@ -54,7 +54,7 @@ internal sealed class QuorumRun(NukeBuild build, BuildInput input)
             var targets = executionPlan.Select(target => target.Name).Except(input.Items(BuildShape.Skip));
             var commands = new TargetCommands(input).Of(targets);
 
-            // A target of the team may have the name of a command that its build does not take.
+            // A team's target may have the same name as a Quorum command that the team's build does not include.
             var own = BuildMembers.TeamsPartOf(build.GetType()).Targets;
             BadInput.CheckAgainst(executionPlan, commands.Where(command => !own.Contains(command.Name)), input);
 
@@ -74,7 +74,7 @@ internal sealed class QuorumRun(NukeBuild build, BuildInput input)
         }
     }
 
-    // When the build has finished, the engine has chosen its exit code already.
+    // Set the exit code here, because Nuke has already chosen it by the time the build finishes.
     public void OnTargetFailed(ExecutableTarget target) => build.ExitCode = _session?.ExitCode ?? build.ExitCode;
 
     public void OnBuildFinished() => _session?.Finish(
@@ -83,7 +83,7 @@ internal sealed class QuorumRun(NukeBuild build, BuildInput input)
             .Where(target => target.Status == ExecutionStatus.NotRun)
             .Select(target => target.Name)]);
 
-    // After "Deploy --cluster-name x", a plain "Status" or "LocalDown" is about x.
+    // After "Deploy --cluster-name x", a plain "Status" or "LocalDown" applies to cluster x.
     private bool MeansThePresentCluster(IReadOnlyCollection<ExecutableTarget> plan) =>
         input.Of(nameof(QuorumSettings.ClusterName)).All(name => name.Place.IsFile)
         && plan.All(target => target.Name != nameof(ILocalCloud.LocalUp));
@@ -101,7 +101,7 @@ internal sealed class QuorumRun(NukeBuild build, BuildInput input)
         DataOutput.ReserveFor(input);
         HandOverOrExit(input);
 
-        // In a build that only takes single stages, the schema's file belongs to the engine.
+        // In a build that includes only some of Quorum's stages, Nuke maintains the schema file.
         if (build.IsSubclassOf(typeof(QuorumBuild))) ParameterSchema.Update(input.Root, GivenSettings.Schema(shape));
         return input;
     }
@@ -124,7 +124,7 @@ internal sealed class QuorumRun(NukeBuild build, BuildInput input)
         Console.SetError(new RedactingWriter(RunnerSafeWriter.InActions(Console.Error), Redaction.Shared));
     }
 
-    /// <summary>Ends the process when only the manual is asked for, or when the input is wrong.</summary>
+    /// <summary>Passes the input to Nuke. Exits the process instead if only the manual was requested or the input is invalid.</summary>
     private static void HandOverOrExit(BuildInput input)
     {
         try

@@ -7,7 +7,7 @@ using Serilog.Parsing;
 namespace Quorum.Build.Engine;
 
 /// <summary>
-/// Hides secrets in everything that the engine and the targets log, before it reaches the engine's console and file.
+/// Redacts secrets from everything that Nuke and the targets log, before the text reaches the console or the log file.
 /// </summary>
 internal sealed class RedactedLog(ILogger inner, Redaction redaction) : ILogEventSink
 {
@@ -15,8 +15,7 @@ internal sealed class RedactedLog(ILogger inner, Redaction redaction) : ILogEven
     private static readonly MessageTemplateParser Parser = new();
 
     /// <summary>
-    /// Keeps an error out of the log, because the summary at the end has it in full. The engine would repeat it with
-    /// its stack trace.
+    /// Keeps an error out of the log, because the final summary shows it in full. Nuke would otherwise repeat it with a stack trace.
     /// </summary>
     public static void LeaveOut(Exception error) => error.Data[Told] = true;
 
@@ -35,7 +34,7 @@ internal sealed class RedactedLog(ILogger inner, Redaction redaction) : ILogEven
         var redactedError = error is null ? null : redaction.Apply(error);
         if (redactedText == text && redactedError == error)
         {
-            // An event without secrets is passed on as it came, so that its properties keep their colours.
+            // An event without secrets is passed on unchanged, so that its properties keep their colours.
             inner.Write(logEvent);
             return;
         }

@@ -11,13 +11,13 @@ using Spectre.Console;
 namespace Quorum.Build.Engine;
 
 /// <summary>
-/// Writes what a run did into <c>artifacts/</c>. In GitHub Actions it adds summary, annotations and outputs.
+/// Writes a run's reports to <c>artifacts/</c>. In GitHub Actions, it also writes the job summary, annotations and step outputs.
 /// </summary>
 internal sealed class RunReports(QuorumSettings settings, RunResults results, RunSubject subject, IAnsiConsole console)
 {
     private readonly ArtifactStore _artifacts = new(settings.ArtifactsFolder, Redaction.Shared);
 
-    /// <summary>Prints the tree of Verify's checks and keeps it as JSON, if Verify has a result.</summary>
+    /// <summary>Prints Verify's checks as a tree and saves them as JSON, if Verify has a result.</summary>
     public void ShowVerify()
     {
         if (results.Of<VerifyResult>() is not { } result) return;
@@ -26,7 +26,7 @@ internal sealed class RunReports(QuorumSettings settings, RunResults results, Ru
         _artifacts.WriteJson("verify-checks.json", result, VerifyJson.Default.VerifyResult);
     }
 
-    /// <param name="failure">What the failed stage said. It is empty when none failed.</param>
+    /// <param name="failure">The error message of the failed stage, or empty if no stage failed.</param>
     public void Write(IReadOnlyList<StageOutcome> outcomes, string failure)
     {
         var report = new RunReporter(settings, results, subject).Report(outcomes, failure, DateTimeOffset.UtcNow);

@@ -7,7 +7,7 @@ using Spectre.Console;
 namespace Quorum.Build.Engine;
 
 /// <summary>
-/// <c>--help</c> on one screen: the daily targets and the team's own. The engine answers <c>--help all</c>.
+/// Prints a one-screen <c>--help</c> with the everyday targets and the team's own targets. Nuke handles <c>--help all</c>.
 /// </summary>
 internal sealed class ShortHelp(Type build, BuildInput input) : IOnBuildInitialized
 {
@@ -30,11 +30,11 @@ internal sealed class ShortHelp(Type build, BuildInput input) : IOnBuildInitiali
     private static readonly (string Name, string Text)[] Options =
     [
         ("--profile NAME", "Chooses the cluster, e.g. staging; the default is local"),
-        ("--dry-run", "Says what would happen and changes nothing"),
+        ("--dry-run", "Shows what would happen and changes nothing"),
         ("--help all", "Lists all targets and parameters"),
     ];
 
-    /// <summary>Before the engine's help, which has 5.</summary>
+    /// <summary>Runs this extension before Nuke's help, which has priority 5.</summary>
     public float Priority => 6;
 
     public void OnBuildInitialized(
@@ -60,7 +60,7 @@ internal sealed class ShortHelp(Type build, BuildInput input) : IOnBuildInitiali
         else
         {
             Section("Targets", Daily.Where(row => targets.ContainsKey(row.Name) && !own.Targets.Contains(row.Name)));
-            Section("This repository's own", [.. Described(own.Targets), .. Listed(own.Parameters)]);
+            Section("Defined in this repository", [.. Described(own.Targets), .. Listed(own.Parameters)]);
             Section("Options", Options);
         }
 
@@ -70,7 +70,7 @@ internal sealed class ShortHelp(Type build, BuildInput input) : IOnBuildInitiali
             names.Where(targets.ContainsKey).Select(name => (name, targets[name].Description ?? ""));
     }
 
-    // Its description starts with the targets that it is for: "Plan, Smoke: …".
+    // A parameter's description starts with the targets that it applies to: "Plan, Smoke: …".
     private bool IsOfNamedTarget(BuildParameter parameter) =>
         parameter.Description?.Split(':') is [var targets, _, ..] && targets.Split(", ").Intersect(input.Targets).Any();
 

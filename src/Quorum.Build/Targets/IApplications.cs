@@ -6,12 +6,12 @@ namespace Quorum.Build;
 /// <summary>Logins for applications, shippers and people.</summary>
 public interface IApplications : ISmokeTestCluster
 {
-    [Parameter("Application: its name, e.g. shop; it may use the indices shop and shop-*")]
+    [Parameter("Application: the application's name; e.g. shop, which may then use the indices shop and shop-*")]
     sealed string? ApplicationName => TryGetValue(() => ApplicationName);
 
     [Parameter(
-        "Application: 'narrow', or 'rollover' to allow that too; "
-        + "without it, a new login is narrow and others keep their rights")]
+        "Application: the login's permissions, 'narrow' or 'rollover' (also allows index rollover); "
+        + "by default, a new login is narrow and an existing login keeps its permissions")]
     sealed string? ApplicationRights => TryGetValue(() => ApplicationRights);
 
     [Parameter("Reader: the person's name, e.g. ann")]
@@ -21,11 +21,11 @@ public interface IApplications : ISmokeTestCluster
     [ReadAs(ParameterKind.Names)]
     sealed string? ReaderIndices => TryGetValue(() => ReaderIndices);
 
-    [Parameter("Shipper: its name, e.g. filebeat")]
+    [Parameter("Shipper: the log shipper's name, e.g. filebeat")]
     sealed string? ShipperName => TryGetValue(() => ShipperName);
 
     [Parameter(
-        "Shipper: the indices or data streams that it may append to, "
+        "Shipper: the indices or data streams that the shipper may append to, "
         + "as names or patterns joined by +, e.g. logs-*")]
     [ReadAs(ParameterKind.Names)]
     sealed string? ShipperIndices => TryGetValue(() => ShipperIndices);
@@ -35,28 +35,28 @@ public interface IApplications : ISmokeTestCluster
 
     [Parameter(
         "Application, Shipper, Monitoring: 'true' gives the login an API key, "
-        + "days such as 90d one that expires, and 'false' ends it")]
+        + "a duration such as 90d gives it a key that expires, and 'false' revokes the key")]
     sealed string? LoginKey => TryGetValue(() => LoginKey);
 
     [Parameter(
-        "Application, Reader, Shipper, Monitoring: 'create' (default), 'rotate' (a new login beside the old), "
-        + "'retire' (the old) or 'remove'")]
+        "Application, Reader, Shipper, Monitoring: 'create' (default), 'rotate' (adds a new login and keeps the old one), "
+        + "'retire' (removes the old login) or 'remove'")]
     sealed string? LoginAction => TryGetValue(() => LoginAction);
 
     Target Application => _ => _
         .Description(
-            "Gives an application a login for its own indices, and prints what it needs; "
+            "Gives an application a login for its own indices, and prints the connection settings; "
             + "without a name, lists all logins")
         .After<ISmokeTestCluster>(test => test.SmokeTestCluster)
         .Executes(() => Session.RunAsync(Session.Commands.Application));
 
     Target Reader => _ => _
-        .Description("Gives a person a login that may read some indices, for Connect")
+        .Description("Gives a person a read-only login for selected indices, to use with Connect")
         .After<ISmokeTestCluster>(test => test.SmokeTestCluster)
         .Executes(() => Session.RunAsync(Session.Commands.Reader));
 
     Target Shipper => _ => _
-        .Description("Gives a log shipper a login that can only append to some indices, and prints what it needs")
+        .Description("Gives a log shipper an append-only login for selected indices, and prints the connection settings")
         .After<ISmokeTestCluster>(test => test.SmokeTestCluster)
         .Executes(() => Session.RunAsync(Session.Commands.Shipper));
 }

@@ -8,19 +8,19 @@ public interface IDestroy : ILocalCloud
 {
     [Parameter(
         "Destroy: names of data volumes, the snapshot bucket or keys to delete too, joined by +; "
-        + "without it they stay")]
+        + "by default they are kept")]
     [ReadAs(ParameterKind.Names)]
     sealed string? DeleteData => TryGetValue(() => DeleteData);
 
     [Parameter(
-        "Destroy, Curl, Deploy, RestoreData, MoveIn: the cluster's name; it answers Destroy's question, "
-        + "lets Curl send a write, lets RestoreData, MoveIn and WipeSlot give up data, "
-        + "and lets Deploy remove things from a checkout that is behind")]
+        "Destroy, Curl, Deploy, RestoreData, MoveIn: the cluster's name, as a confirmation; it skips Destroy's prompt, "
+        + "lets Curl send a write, lets RestoreData, MoveIn and WipeSlot discard data, "
+        + "and lets Deploy remove things even though the checkout is out of date")]
     sealed string? Confirm => TryGetValue(() => Confirm);
 
     Target Destroy => _ => _
         .Description(
-            "Deletes the infrastructure after asking; "
-            + "data volumes, snapshots and keys stay unless --delete-data names them")
+            "Deletes the infrastructure after you confirm; "
+            + "keeps data volumes, snapshots and keys unless you list them in --delete-data")
         .Executes(() => Session.RunAsync(Session.Commands.Destroy));
 }

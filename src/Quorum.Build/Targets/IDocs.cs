@@ -7,11 +7,11 @@ using Quorum.Settings;
 namespace Quorum.Build;
 
 /// <summary>
-/// The documentation, offline. Every component brings it along, because their messages name its pages.
+/// The offline documentation. Every component includes it, because the components' messages refer to its pages.
 /// </summary>
 public interface IDocs : IStage
 {
-    [Parameter("Docs: the page, which may also follow Docs directly; without it the pages are listed")]
+    [Parameter("Docs: the page to show, which you can also type directly after Docs; by default, all pages are listed")]
     [Follows(nameof(Docs))]
     sealed string? DocsPage => TryGetValue(() => DocsPage);
 
@@ -20,7 +20,8 @@ public interface IDocs : IStage
         .Executes(() => Print(RootDirectory, DocsPage));
 
     /// <summary>
-    /// Then it runs before the settings are checked: whoever has wrong ones needs the documentation most.
+    /// Returns whether Docs is the only requested target. If so, Docs runs before the settings are validated, because a user with invalid
+    /// settings needs the documentation most.
     /// </summary>
     internal static bool IsAllThatIsAsked(BuildInput input) =>
         input.Items(BuildShape.Target) is [nameof(Docs)]

@@ -8,7 +8,7 @@ public interface IDrill : ILocalCloud
     [Parameter("Drill: what to break: node, instance, zone, pause, disk or cut")]
     sealed string? DrillKind => TryGetValue(() => DrillKind);
 
-    [Parameter("Drill: name of the slot, or for a zone drill the zone; chosen when not given")]
+    [Parameter("Drill: the slot to break, or the zone for a zone drill; by default, Quorum chooses one")]
     sealed string? DrillSlot => TryGetValue(() => DrillSlot);
 
     Target Drill => _ => _

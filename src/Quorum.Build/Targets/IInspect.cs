@@ -4,8 +4,8 @@ using Quorum.Settings;
 namespace Quorum.Build;
 
 /// <summary>
-/// Declares <c>Plan</c> apart from its body. The engine has a property of this name (--plan) and ignores a component's
-/// member that is named like a property of the build class, but it takes an explicit implementation.
+/// Declares the <c>Plan</c> target separately, so that it can be implemented explicitly. Nuke's build class already has a property named
+/// Plan (--plan), and Nuke ignores a component's member of the same name unless it is an explicit implementation.
 /// </summary>
 public interface IPlan
 {
@@ -18,10 +18,10 @@ public interface IInspect : ILocalCloud, IPlan
     [Parameter("Status: refreshes the screen every two seconds, until Ctrl+C")]
     sealed bool Watch => TryGetValue<bool?>(() => Watch) ?? false;
 
-    [Parameter("Status: as JSON, on the output and in artifacts/status.json")]
+    [Parameter("Status: prints the status as JSON, and also writes it to artifacts/status.json")]
     sealed bool Json => TryGetValue<bool?>(() => Json) ?? false;
 
-    [Parameter("Curl: the path; it may also follow Curl directly")]
+    [Parameter("Curl: the request path, which you can also type directly after Curl")]
     [Follows(nameof(Curl))]
     sealed string CurlPath => TryGetValue(() => CurlPath) ?? "/";
 
@@ -31,10 +31,10 @@ public interface IInspect : ILocalCloud, IPlan
     [Parameter("Curl: the body, as JSON or as @FILE; use a file for documents and passwords")]
     sealed string? CurlBody => TryGetValue(() => CurlBody);
 
-    [Parameter("Curl: elastic, an application or a reader; a read-only user when not given")]
+    [Parameter("Curl: the user to log in as (elastic, an application or a reader); defaults to a read-only user")]
     sealed string? CurlAs => TryGetValue(() => CurlAs);
 
-    [Parameter("Logs: name of the slot, or kibana; all when not given")]
+    [Parameter("Logs: the slot whose logs to print, or kibana; defaults to all")]
     sealed string? LogsOf => TryGetValue(() => LogsOf);
 
     Target IPlan.Plan => _ => _
@@ -51,6 +51,6 @@ public interface IInspect : ILocalCloud, IPlan
         .Executes(() => Session.RunAsync(Session.Commands.Logs));
 
     Target Curl => _ => _
-        .Description("Sends a request to the cluster and prints the answer, e.g. ./build.sh Curl /_cat/nodes")
+        .Description("Sends a request to the cluster and prints the response, e.g. ./build.sh Curl /_cat/nodes")
         .Executes(() => Session.RunAsync(Session.Commands.Curl));
 }

@@ -5,14 +5,14 @@ using Quorum.Settings;
 namespace Quorum.Build;
 
 /// <summary>
-/// The embedded AWS: started when the profile is local, left running so that later commands find the cluster.
+/// Starts the embedded AWS for a local profile, and leaves it running so that later commands find the cluster.
 /// </summary>
 public interface ILocalCloud : IDocs
 {
     [Parameter("LocalDown: also deletes the embedded AWS's state, images and volumes")]
     sealed bool Forget => TryGetValue<bool?>(() => Forget) ?? false;
 
-    // Every component has this target, and defining it is the first thing that the engine asks of a component.
+    // Quorum attaches to the build here, because every component has this target and Nuke evaluates target definitions first.
     Target LocalUp => _ => QuorumRun.Join((NukeBuild)this, _)
         .Description("Starts the embedded AWS, unless it is running")
         .OnlyWhenDynamic(() => Session.Settings.Cloud == CloudKind.Local)

@@ -2,41 +2,41 @@ using Nuke.Common;
 
 namespace Quorum.Build;
 
-/// <summary>Upkeep between deployments: secrets, rights, access, instances, and the way back.</summary>
+/// <summary>Maintenance between deployments: secrets, permissions, access, instances and rollback.</summary>
 public interface IOperate : ISmokeTestCluster
 {
-    [Parameter("Connect, Kibana: the port on 127.0.0.1; when not given, 9200 or 5601, or any free one")]
+    [Parameter("Connect, Kibana: the port on 127.0.0.1; defaults to 9200 (Kibana: 5601), or a free port if that is in use")]
     sealed string? ConnectPort => TryGetValue(() => ConnectPort);
 
     [Parameter(
         "Connect, Kibana: the application or person to act as; "
-        + "without it, Connect shows the cluster's state and no documents")]
+        + "by default, Connect can read the cluster's state but no documents")]
     sealed string? ConnectAs => TryGetValue(() => ConnectAs);
 
     [Parameter(
-        "Rollback: skips the Elasticsearch checks while the cluster does not answer; "
+        "Rollback: skips the Elasticsearch checks while the cluster does not respond; "
         + "use it only if the cluster is down")]
     sealed bool EcsAlone => TryGetValue<bool?>(() => EcsAlone) ?? false;
 
-    [Parameter("RefreshInstances: replaces these slots' instances, outdated or not, and no other, e.g. es-a1 or es-a1+es-a2")]
+    [Parameter("RefreshInstances: replaces only these slots' instances, even if they are up to date, e.g. es-a1 or es-a1+es-a2")]
     sealed string? SlotToRefresh => TryGetValue(() => SlotToRefresh);
 
-    [Parameter("Restart: the slots to restart, e.g. es-a1 or es-a1+es-a2; all when not given")]
+    [Parameter("Restart: the slots to restart, e.g. es-a1 or es-a1+es-a2; defaults to all")]
     sealed string? SlotToRestart => TryGetValue(() => SlotToRestart);
 
-    [Parameter("Keystore: the name of the secure setting, e.g. s3.client.other.secret_key; without it, the stored ones are listed")]
+    [Parameter("Keystore: the name of the secure setting, e.g. s3.client.other.secret_key; omit it to list the stored settings")]
     sealed string? KeystoreSetting => TryGetValue(() => KeystoreSetting);
 
     [Parameter("Keystore: the file that holds the value; a relative path begins at the repository's root")]
     sealed string? KeystoreFile => TryGetValue(() => KeystoreFile);
 
-    [Parameter("Keystore: stores the value of this earlier version again, without showing it")]
+    [Parameter("Keystore: an earlier version of the setting to restore; its value is not shown")]
     sealed string? KeystoreVersion => TryGetValue(() => KeystoreVersion);
 
     [Parameter("Keystore: removes the setting")]
     sealed bool KeystoreRemove => TryGetValue<bool?>(() => KeystoreRemove) ?? false;
 
-    [Parameter("Keystore: 'elasticsearch' (default) or 'kibana'")]
+    [Parameter("Keystore: which keystore to use, 'elasticsearch' (default) or 'kibana'")]
     sealed string? KeystoreOf => TryGetValue(() => KeystoreOf);
 
     Target RotateSecrets => _ => _
@@ -44,7 +44,7 @@ public interface IOperate : ISmokeTestCluster
         .Executes(() => Session.RunAsync(Session.Commands.RotateSecrets));
 
     Target Verify => _ => _
-        .Description("Checks that the account, rights, instances and network are ready for a deployment")
+        .Description("Checks that the account, permissions, instances and network are ready for a deployment")
         .Executes(() => Session.RunAsync(Session.Commands.Verify));
 
     Target Connect => _ => _
@@ -56,7 +56,7 @@ public interface IOperate : ISmokeTestCluster
         .Executes(() => Session.RunAsync(Session.Commands.RefreshInstances));
 
     Target Rollback => _ => _
-        .Description("Takes back the last deployment that changed the nodes, then runs the smoke test")
+        .Description("Rolls back the last deployment that changed the nodes, then runs the smoke test")
         .Triggers<ISmokeTestCluster>(test => test.Smoke)
         .Executes(() => Session.RunAsync(Session.Commands.Rollback));
 }

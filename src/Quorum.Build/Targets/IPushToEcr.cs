@@ -2,7 +2,7 @@ using Nuke.Common;
 
 namespace Quorum.Build;
 
-/// <summary>Pushes the image. A push counts only when ECR reports its digest.</summary>
+/// <summary>Pushes the image. A push succeeds only when ECR reports the image's digest.</summary>
 public interface IPushToEcr : IBuildImage
 {
     Target PushToEcr => _ => _

@@ -2,7 +2,7 @@ using Nuke.Common;
 
 namespace Quorum.Build;
 
-/// <summary>Rolls the nodes. A second run goes on where the first one stopped.</summary>
+/// <summary>Rolls the nodes. A second run resumes where the first one stopped.</summary>
 public interface IRollService : IPushToEcr, IProvisionInfra
 {
     Target RollService => _ => _

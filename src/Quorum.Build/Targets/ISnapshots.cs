@@ -5,15 +5,15 @@ namespace Quorum.Build;
 /// <summary>Takes a snapshot, and proves that it can be restored.</summary>
 public interface ISnapshots : ILocalCloud
 {
-    [Parameter("RestoreDrill: name of the index to restore; the largest that can be read when not given")]
+    [Parameter("RestoreDrill: name of the index to restore; defaults to the largest readable index")]
     sealed string? DrillIndex => TryGetValue(() => DrillIndex);
 
     [Parameter(
-        "Snapshot: notes document counts and checksums in the snapshot, for RestoreData to compare with; "
+        "Snapshot: records document counts and checksums in the snapshot, so that RestoreData can verify a restore; "
         + "stop the writers first")]
     sealed bool SnapshotChecksums => TryGetValue<bool?>(() => SnapshotChecksums) ?? false;
 
-    [Parameter("Snapshot: lists the snapshots with their age and size, and takes none")]
+    [Parameter("Snapshot: lists the snapshots with their age and size, instead of taking one")]
     sealed bool SnapshotList => TryGetValue<bool?>(() => SnapshotList) ?? false;
 
     Target Snapshot => _ => _

@@ -3,13 +3,13 @@ using Quorum.Build.Engine;
 
 namespace Quorum.Build;
 
-/// <summary>What the targets of every component share: the session of this run.</summary>
+/// <summary>Gives the targets of every component access to this run's session.</summary>
 public interface IStage : IClusterParameters
 {
     internal sealed BuildSession Session => QuorumRun.Session;
 
     [Parameter(
         "Plan, SmokeTestCluster, Smoke: an earlier result to compare with, "
-        + "e.g. artifacts/smoke.json, which is the last run's")]
+        + "e.g. artifacts/smoke.json from the last run")]
     sealed string? Since => TryGetValue(() => Since);
 }

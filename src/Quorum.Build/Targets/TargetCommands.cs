@@ -27,12 +27,12 @@ using Quorum.Verification;
 namespace Quorum.Build.Targets;
 
 /// <summary>
-/// Makes the command of each target from the build's parameters. It needs no engine, because the commands of a run are
-/// checked before the engine starts. Each property has the name of its target.
+/// Creates each target's command from the build's parameters. This class does not use Nuke, because the commands are validated before Nuke
+/// starts. Each property is named after its target.
 /// </summary>
 internal sealed class TargetCommands(BuildInput input)
 {
-    /// <summary>A run of only these targets leaves the cluster as it is.</summary>
+    /// <summary>The targets that only build or push the image, and do not change the cluster.</summary>
     private static readonly string[] OfTheImage =
         [nameof(ILocalCloud.LocalUp), nameof(IBuildImage.BuildImage), nameof(IPushToEcr.PushToEcr)];
 

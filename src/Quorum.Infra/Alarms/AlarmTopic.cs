@@ -6,8 +6,8 @@ using static Quorum.Infra.Components.Policy;
 namespace Quorum.Infra.Alarms;
 
 /// <summary>
-/// The topic that mails the alarms to <see cref="InfraConfig.AlarmEmails"/>. It has no key. CloudWatch cannot use the
-/// one that AWS manages, and under the cluster's own key no alarm would arrive on the day that key is disabled.
+/// The SNS topic that emails alarms to <see cref="InfraConfig.AlarmEmails"/>. The topic is not encrypted: CloudWatch cannot use the
+/// AWS-managed key, and with the cluster's own key, disabling that key would also silence all alarms.
 /// </summary>
 internal sealed class AlarmTopic : Part
 {
@@ -20,7 +20,7 @@ internal sealed class AlarmTopic : Part
             Tags = Tags("alarms"),
         }, Child);
 
-        // A subscription is named by its address, so that nobody has to confirm again when the list changes.
+        // Each subscription is named after its email address, so that existing recipients need not confirm again when the list changes.
         foreach (var address in config.AlarmEmails)
         {
             var args = new TopicSubscriptionArgs { Topic = Topic.Arn, Protocol = "email", Endpoint = address };
@@ -34,14 +34,14 @@ internal sealed class AlarmTopic : Part
 
     public static string Arn(InfraConfig config) => config.Arn("sns", NameOf(config));
 
-    /// <summary>Returns the topics that the alarms notify: the team's own, this one, both or none.</summary>
+    /// <summary>Returns the topics that the alarms notify: the team's topic and the email topic, each only if configured.</summary>
     public static IEnumerable<string> Notified(InfraConfig config)
     {
         if (config.AlarmTopicArn.Length > 0) yield return config.AlarmTopicArn;
         if (config.AlarmEmails.Count > 0) yield return Arn(config);
     }
 
-    /// <summary>Returns what the deploy role needs to keep the topic, to verify it and to send the test alarm.</summary>
+    /// <summary>Returns the permissions that the deploy role needs to manage and verify the topic, and to send the test alarm.</summary>
     public static Statement[] DeployRights(InfraConfig config) => When(config.AlarmEmails.Count > 0,
         Allow("MailsOfTheAlarms",
             "sns:CreateTopic DeleteTopic Get* List* SetTopicAttributes Subscribe TagResource Unsubscribe UntagResource",
@@ -49,11 +49,11 @@ internal sealed class AlarmTopic : Part
         Allow("OnlyTheTestAlarm", "cloudwatch:DescribeAlarmHistory SetAlarmState",
             [config.Arn("cloudwatch", $"alarm:{Observability.TestAlarmName(config)}")]));
 
-    /// <summary>Returns what the nightly role needs to notice that an address has unsubscribed.</summary>
+    /// <summary>Returns the permissions that the nightly role needs to detect that a recipient has unsubscribed.</summary>
     public static Statement[] NightlyRights(InfraConfig config) => When(config.AlarmEmails.Count > 0,
         Allow("WhoGetsTheAlarms", "sns:ListSubscriptionsByTopic", [Arn(config)]));
 
-    // CreateTopic takes over a topic of the same name, and a team may well have called its own CLUSTER-alarms.
+    // Avoid the obvious name CLUSTER-alarms. A team may already have such a topic, and CreateTopic would take it over.
     private static string NameOf(InfraConfig config) => $"{config.ClusterName}_alarm-mails";
 
     private static string TopicPolicy(InfraConfig config)

@@ -8,8 +8,7 @@ using static Quorum.Infra.Components.Policy;
 namespace Quorum.Infra.Components;
 
 /// <summary>
-/// The IAM roles of the slots' instances, the ECS agent, Elasticsearch and the bastion. Each role may do only what
-/// its user needs.
+/// The least-privilege IAM roles of the slots' instances, the ECS agent, Elasticsearch and the bastion.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Access : Part
@@ -23,7 +22,7 @@ public sealed class Access : Part
         Resource parent)
         : base("Access", "access", config, parent)
     {
-        // The keys that AWS manages have no ARN here, and a role needs no right on them.
+        // The ARN is empty for AWS-managed keys, because a role needs no permissions to use them.
         var keyArn = encryption.KeyArn ?? Output.Create("");
         var instanceRights = Output.Tuple(discovery.Zone.Arn, snapshots.Bucket.Arn, keyArn)
             .Apply(arns => InstanceRights(arns.Item1, arns.Item2, arns.Item3));
@@ -33,12 +32,13 @@ public sealed class Access : Part
         var bastionRights = keyArn.Apply(BastionRights);
         var kibanaRights = keyArn.Apply(key => KibanaAgentRights(observability.LogsArn, key));
 
-        // The boundary is a separate resource, created before the roles. Whoever may give a role rights must not also
-        // decide how far those rights may go.
+        // The permissions boundary is a separate resource, created before the roles. A principal that can grant permissions to a role must
+        // not also be able to widen the role's boundary.
         List<Output<Statement[]>> allRights = [instanceRights, executionRights, taskRights];
         if (config.Bastion) allRights.Add(bastionRights);
 
-        // The boundary has room for only one statement that writes objects, so the backup's covers both buckets there.
+        // The boundary policy has room for only one statement that writes S3 objects, so that statement covers both the snapshot bucket and
+        // the backup bucket.
         if (config.BackupBucket != "") allRights.Add(snapshots.Bucket.Arn.Apply(arn => new[] { BackupRights.Writing($"{arn}/*") }));
         var boundary = Boundary("boundary", "At most what the cluster's roles do together", allRights);
 
@@ -72,8 +72,8 @@ public sealed class Access : Part
     internal Role? KibanaRole { get; }
 
     /// <summary>
-    /// Lets <c>./build.sh Verify</c> assume the role, so that it checks with the role's own rights. The root principal
-    /// alone admits nobody: a caller also needs sts:AssumeRole on the role.
+    /// Lets <c>./build.sh Verify</c> assume the role to test the role's permissions. Trusting the account's root principal grants nothing
+    /// by itself: a caller also needs sts:AssumeRole on the role.
     /// </summary>
     private Statement TrustForVerify
     {
@@ -85,15 +85,17 @@ public sealed class Access : Part
         }
     }
 
-    /// <summary>Adds the role of Kibana's ECS agent. Kibana calls no AWS service, so it has no task role.</summary>
+    /// <summary>Adds Kibana's task execution role. Kibana calls no AWS service, so it has no task role.</summary>
     private Role AddKibanaRole(Output<Statement[]> rights)
     {
-        // This role has its own boundary, because the other roles' boundary has no room left.
+        // This role has its own permissions boundary, because the other roles' boundary policy is at IAM's size limit.
         var boundary = Boundary(KibanaRights.BoundaryName, "At most what Kibana's role does", [rights]);
         return AddRole(KibanaComponent.Name, "ecs-tasks", "ECS agent of Kibana's task", rights, boundary);
     }
 
-    /// <summary>Returns the ARN of the permissions boundary, or null if it is off. Creates it for "own".</summary>
+    /// <summary>
+    /// Returns the ARN of the permissions boundary, or null if the option is "off". Creates the policy if the option is "own".
+    /// </summary>
     private Output<string>? Boundary(string name, string description, IEnumerable<Output<Statement[]>> rights)
     {
         if (Config.PermissionsBoundary == "off") return null;
@@ -208,7 +210,7 @@ public sealed class Access : Part
                 ("StringLike", "kms:ViaService", ["s3.*.amazonaws.com"]))),
     ];
 
-    /// <param name="source">A bucket, or a folder in one.</param>
+    /// <param name="source">A bucket name, optionally followed by a folder.</param>
     private static string[] BucketAndObjects(string source) =>
         [$"arn:aws:s3:::{source.Split('/')[0]}", $"arn:aws:s3:::{source.TrimEnd('/')}/*"];
 

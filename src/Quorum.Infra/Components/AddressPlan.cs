@@ -4,8 +4,8 @@ using System.Net;
 namespace Quorum.Infra.Components;
 
 /// <summary>
-/// Divides the VPC's address block. Each private subnet gets one of the first three quarters, and each public subnet
-/// gets a fourth of the last quarter. The two subnets of a fourth zone share what is left, so it can come before another has gone.
+/// Divides the VPC's CIDR block into subnets. Each of the three private subnets gets a quarter, and each public subnet a sixteenth. The
+/// last sixteenth is reserved for a fourth zone, so that a new zone can be added before an old zone is removed.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class AddressPlan(string vpcCidr)

@@ -1,14 +1,14 @@
 namespace Quorum.Infra.Components;
 
 /// <summary>
-/// The text of an alarm, written for somebody who has only a phone. A test generates the page on alarms from these.
+/// The text of an alarm, written for an on-call engineer who has only a phone. A test generates the manual's alarms page from these texts.
 /// </summary>
 /// <param name="Kind">The last part of the alarm's name.</param>
 /// <param name="Headline">The text after the slot's or the cluster's name. <c>Status</c> shows only this line.</param>
 /// <param name="Steps">What to do. CLUSTER, SLOT and LOGS are placeholders for the real names.</param>
 internal sealed record AlarmText(string Kind, string Headline, string FiresWhen, params string[] Steps)
 {
-    /// <summary>The headline of an alarm that also fires on missing data says so with these words.</summary>
+    /// <summary>The words that are added to the headline of an alarm that also fires on missing data.</summary>
     public const string OrSilent = ", or reports nothing";
 
     private const string Silence =
@@ -16,8 +16,8 @@ internal sealed record AlarmText(string Kind, string Headline, string FiresWhen,
         + "a slot is silent, or there is no master. The target Status says which.";
 
     /// <summary>
-    /// These alarms also fire on missing data, although their value is then unknown. For <c>down</c> and <c>kibana</c>,
-    /// missing data means what the alarm says. The remaining alarms do not fire on it.
+    /// The alarms that also fire on missing data, in which case their headline may be untrue. <c>down</c> and <c>kibana</c> are not listed,
+    /// because missing data is exactly the failure that they report. No other alarm fires on missing data.
     /// </summary>
     private static readonly string[] MisledBySilence =
         ["red", "unassigned", "masters", "snapshot-age", "disk", "heap", "rejected", "restarts", "certificate"];
@@ -139,7 +139,7 @@ internal sealed record AlarmText(string Kind, string Headline, string FiresWhen,
 
     public string NumberedSteps => string.Join('\n', Steps.Select((step, at) => $"{at + 1}. {step}"));
 
-    /// <param name="slot">Null for an alarm of the whole cluster.</param>
+    /// <param name="slot">The slot's name, or null for a cluster-wide alarm.</param>
     public static string Describe(string kind, string? slot, InfraConfig config)
     {
         var text = All.Single(each => each.Kind == kind);

@@ -10,16 +10,16 @@ using Quorum.Infra.Sessions;
 namespace Quorum.Infra.Components;
 
 /// <summary>
-/// The host through which people and the pipeline's curl reach the cluster. It has no inbound rules and is reached by
-/// Session Manager. Its Auto Scaling group replaces it when it ends, in another zone if its own zone is lost.
+/// The host through which users and the pipeline reach the cluster. It has no inbound rules and is accessed through Session Manager. If it
+/// terminates, its Auto Scaling group replaces it, in another zone if necessary.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Bastion : Part
 {
     internal const string TemplateName = "bastion-template";
 
-    // The image's ECS agent has no cluster here. An image may lack the AWS CLI: the agent of Systems Manager is stopped during its
-    // installation, so that commands wait until it is there.
+    // Disable the AMI's ECS agent, because the bastion joins no cluster. Install the AWS CLI if the AMI lacks it. The SSM agent is stopped
+    // meanwhile, so that no command runs before the CLI is installed.
     private const string SetUp = """
         systemctl mask --now --no-block ecs
         systemctl stop amazon-ssm-agent
@@ -55,7 +55,7 @@ public sealed class Bastion : Part
         machine.Tags = Tags(TemplateName);
         if (Config.Tags.Count > 0) TagAtLaunch(machine, "bastion", InstanceTags);
 
-        // Without a pin the image is ignored, or each AMI that AWS recommends would be a change that nobody has made.
+        // Ignore AMI changes unless the AMI is pinned. Otherwise every new AMI that AWS recommends would appear as a change.
         var options = Child;
         var keepsItsImage = !hasOwnAmi && !Config.PinsAmiOf(type) && !Config.Moving.Contains(TemplateName);
         if (keepsItsImage) options.IgnoreChanges.Add("imageId");

@@ -1,11 +1,13 @@
 namespace Quorum.Infra.Components;
 
 /// <summary>
-/// Writes a command for the bastion. It has one value a line and then a fixed script, so that it is easy to audit.
+/// Builds a shell command for the bastion: one variable per line, followed by a fixed script, so that it is easy to audit.
 /// </summary>
 internal static class BastionScript
 {
-    /// <summary>SSM keeps 24,000 characters of a command's output; the head line must fit in too.</summary>
+    /// <summary>
+    /// The maximum size of one chunk of output. SSM keeps 24,000 characters of a command's output, including our header line.
+    /// </summary>
     public const int PieceCharacters = 20_000;
 
     /// <param name="job">The name of a file in <c>BastionScript/</c> to append, or null for plain requests.</param>

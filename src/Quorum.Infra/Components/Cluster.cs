@@ -95,11 +95,11 @@ public sealed class Cluster : ComponentResource
     /// <summary>The stack's outputs. The pipeline reads them as <c>InfraOutputs</c>.</summary>
     public IDictionary<string, object?> Outputs { get; }
 
-    /// <param name="options">Options of the outermost component; null for the usual ones.</param>
-    /// <exception cref="RunException">A zone is not available in the region, or the given network is unfit.</exception>
+    /// <param name="options">The options of the root component, or null for the defaults.</param>
+    /// <exception cref="RunException">A zone is not available in the region, or the configured VPC or subnets are unsuitable.</exception>
     public static async Task<Cluster> CreateAsync(InfraConfig config, ComponentResourceOptions? options = null)
     {
-        // A zone that AWS calls impaired counts too. Otherwise nothing could be changed on that day.
+        // Include zones that AWS reports as impaired. Otherwise the stack could not be changed during a zone outage.
         var zones = await GetAvailabilityZones.InvokeAsync(new());
         var zoneProblems = ZoneProblems(config, zones.Names);
         var given = await GivenNetwork.FindAsync(config);
@@ -116,11 +116,13 @@ public sealed class Cluster : ComponentResource
         if (missing.Length == 0) return [];
 
         var reason = $"{string.Join(", ", missing)} is not available to this account; "
-            + $"there are {string.Join(", ", available)}";
+            + $"the available zones are {string.Join(", ", available)}";
         return [new("zoneLetters", string.Join(',', config.ZoneLetters), reason)];
     }
 
-    /// <summary>Returns the pinned or else the recommended AMI of each architecture in use.</summary>
+    /// <summary>
+    /// Returns the AMI for each architecture in use: the pinned AMI if there is one, otherwise the AMI that AWS recommends.
+    /// </summary>
     private static async Task<Dictionary<bool, string>> FindAmisAsync(InfraConfig config)
     {
         var kept = config.Kept;
@@ -144,7 +146,7 @@ public sealed class Cluster : ComponentResource
         return amis;
     }
 
-    // A leaving slot may have a type that can no longer be declared.
+    // The lookup can fail, because a slot that is being removed may have an instance type that is no longer supported.
     private static bool IsArm(string type) => InstanceTypes.Find(type) is { Arm: true };
 
     private Pulumi.Aws.Ecs.Cluster AddEcsCluster()

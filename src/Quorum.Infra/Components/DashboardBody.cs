@@ -2,12 +2,12 @@ using System.Text.Json;
 
 namespace Quorum.Infra.Components;
 
-/// <summary>Lays out the CloudWatch dashboard: the whole cluster's work first, then a graph for each metric.</summary>
+/// <summary>Lays out the CloudWatch dashboard: cluster-wide search and indexing first, then a graph for each metric.</summary>
 internal static class DashboardBody
 {
     private const int Width = 8, Height = 6, Columns = 3, Period = 300;
 
-    /// <param name="graphs">The dimensions are names, separated by commas.</param>
+    /// <param name="graphs">The metrics to graph. Each has a comma-separated list of dimension names.</param>
     public static string Of(
         InfraConfig config, IEnumerable<(string Metric, string Statistic, string Dimensions)> graphs)
     {
@@ -40,7 +40,7 @@ internal static class DashboardBody
         });
         return JsonSerializer.Serialize(new { widgets });
 
-        // A search expression finds the slots itself, so the dashboard stays the same when slots come and go.
+        // A search expression finds the slots dynamically, so the dashboard does not change when slots are added or removed.
         string Search(string dimensions, string metric, string statistic) =>
             $"SEARCH('{{{Observability.MetricNamespace},{dimensions}}} "
             + $"MetricName=\"{metric}\" Cluster=\"{config.ClusterName}\"', '{statistic}', {Period})";

@@ -46,13 +46,13 @@ internal static class DeployPolicies
             Allow("DeadInstancesLeaveTheCluster", "ecs:DeregisterContainerInstance", [ClusterArn(config)]),
             Allow("InstancesPullTheImageBeforeARoll", "ecs:StartTask", [pull],
                 ("ArnEquals", "ecs:cluster", [ClusterArn(config)])),
-            // A task on Fargate could be put into any subnet of the account.
+            // Allow only EC2 tasks, because a Fargate task could be launched in any subnet of the account.
             Allow("TasksRunOnTheClustersInstances", "ecs:RegisterTaskDefinition", [.. definitions, pull],
                 ("ForAllValues:StringEquals", "ecs:compute-compatibility", ["EC2"]),
                 ("Null", "ecs:compute-compatibility", ["false"])),
             Allow("TasksRunWithTheseTwoRoles", "iam:PassRole", [executionRole, taskRole],
                 ("StringEquals", "iam:PassedToService", ["ecs-tasks.amazonaws.com"])),
-            // The pipeline makes certificates and passwords; nobody else reads the CA's key.
+            // Only the deploy role can read the CA's key, because only the pipeline creates certificates and passwords.
             Allow("TheCasKeyIsForTheDeployRoleAlone", "ssm:DeleteParameter GetParameter PutParameter",
                 [config.Arn("ssm", $"parameter{config.CaPath}/*")]),
             Allow("ParametersOfThisClusterOnly", "ssm:GetParameter GetParameters GetParametersByPath",
@@ -71,7 +71,7 @@ internal static class DeployPolicies
         var name = config.HttpsCertificate;
         if (name.Length == 0) yield break;
 
-        // The role may already read everything under the cluster's own path.
+        // The role can already read every parameter under the cluster's own path.
         if (name.StartsWith($"{config.ParameterPath}/", StringComparison.Ordinal)) yield break;
 
         yield return Allow("TheTeamsCertificate", "ssm:GetParameter", [config.Arn("ssm", $"parameter{name}")]);
@@ -82,8 +82,8 @@ internal static class DeployPolicies
                 [config.Arn("secretsmanager", $"secret:{name[reference.Length..]}-??????")]);
     }
 
-    // The rights of ProvisionInfra are split into three policies, because IAM allows 10240 characters for all inline
-    // policies of a role and 6144 for each managed policy.
+    // ProvisionInfra's permissions are split into three policies, because IAM allows 10240 characters for all inline policies of a role and
+    // 6144 for each managed policy.
 
     public static string ProvisionEc2(InfraConfig config, MadeArns made) =>
         Document([.. ProvisioningRights.Ec2(config, made), .. ProvisioningRights.Key(config, made)]);
@@ -114,11 +114,12 @@ internal static class DeployPolicies
         ReadsConsoles(config),
         Allow("WhetherAVolumeIsImpaired", "ec2:DescribeVolumeStatus", ["*"]),
         Allow("WhetherSomebodyOpenedAPort", "ec2:DescribeSecurityGroupRules", ["*"]),
-        // The role asks as the smoke user. It gets no node's key, nor the superuser's or the deploy user's password.
+        // The nightly role queries the cluster as the smoke user. It cannot read the nodes' keys, or the passwords of the superuser and the
+        // deploy user.
         Allow("WhatASmokeTestNeeds", "ssm:GetParameter GetParameters", SmokeTestParameters(config)),
         Allow("APlanLooksUpZonesAddressesAndTheGivenNetwork", LookupsOfAPlan(config), ["*"]),
-        // The call that lists parameters with their versions can also decrypt them, and the AWS-managed key lets
-        // anybody decrypt. So decryption is denied explicitly.
+        // Deny decryption explicitly. GetParametersByPath is needed to list parameter versions, but it can also decrypt the values, and the
+        // AWS-managed key lets any caller decrypt.
         Allow("APlanSeesWhichSecureSettingsChanged", "ssm:GetParametersByPath", [Keystore(config)]),
         DenyDecryptingSecureSettings(config),
         .. When(config.Kibana,
@@ -155,8 +156,8 @@ internal static class DeployPolicies
     }
 
     /// <summary>
-    /// Returns the rights to describe resources and to query the private cluster. Queries go through an SSM document
-    /// that can only ask as the smoke user.
+    /// Returns the permissions to describe resources and to query the private cluster. Queries use an SSM document that can log in only as
+    /// the smoke user.
     /// </summary>
     private static Statement[] Read(InfraConfig config) =>
     [
@@ -178,8 +179,7 @@ internal static class DeployPolicies
                 ClusterArn(config),
                 .. OfCluster(config, "container-instance", "service", "service-deployment", "task"),
             ]),
-        // These two calls have no resource when they list a whole cluster, so a statement that names one would not
-        // allow them.
+        // ListServices and ListTasks have no resource ARN when they list an entire cluster, so a condition restricts them instead.
         Allow("ListsOfThisClusterByCondition", "ecs:ListServices ListTasks", ["*"],
             ("ArnEquals", "ecs:cluster", [ClusterArn(config)])),
         Allow("StreamsAreNamedByTask", "logs:FilterLogEvents GetLogEvents DescribeLogStreams",
@@ -193,15 +193,15 @@ internal static class DeployPolicies
             [config.Arn("ec2", "instance/*")], NoShell,
             ("StringEquals", "ssm:resourceTag/quorum:cluster", [config.ClusterName]),
             ("StringLike", "ssm:resourceTag/quorum:slot", ["es-*"])),
-        // The id of a role's session does not begin with aws:userid, but this tag of the session does.
+        // Match a role's own sessions by tag, because the tag begins with aws:userid and the session ID does not.
         Allow("ItsOwnSessions", "ssm:ResumeSession TerminateSession", [config.Arn("ssm", "session/*")],
             ("StringLike", "ssm:resourceTag/aws:ssmmessages:session-id", ["${aws:userid}*"])),
         Allow("AChannelNeedsItsSessionsToken", "ssmmessages:OpenDataChannel", [config.Arn("ssm", "session/*")]),
     ];
 
     /// <summary>
-    /// This condition forbids a shell. A session that names no document is a shell, and without the condition AWS may
-    /// start it without checking any right on a document.
+    /// A condition that forbids shell sessions. A session without a document opens a shell, and without this condition AWS may start it
+    /// without checking any document permission.
     /// </summary>
     private static (string, string, string[]) NoShell => ("BoolIfExists", "ssm:SessionDocumentAccessCheck", ["true"]);
 

@@ -15,7 +15,7 @@ namespace Quorum.Infra.Components;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Discovery : Part
 {
-    /// <summary>The names of two parameters below the cluster's path.</summary>
+    /// <summary>The names of two SSM parameters under the cluster's parameter path.</summary>
     internal const string SeedHosts = "seed-hosts", InitialMasters = "initial-masters";
 
     private const int DeregistrationSeconds = 30, HealthSeconds = 10, HealthCount = 2, DrainingSeconds = 300;
@@ -25,15 +25,14 @@ public sealed class Discovery : Part
     private const int MissingNameSeconds = 10;
 
     /// <summary>
-    /// The SOA record that Route 53 gives every private zone, without its last field. That field says how long
-    /// resolvers remember that a name is missing.
+    /// The SOA record that Route 53 gives every private zone, without its last field, which is the negative caching TTL.
     /// </summary>
     private const string StartOfAuthority = "ns-1536.awsdns-00.co.uk. awsdns-hostmaster.amazon.com. 1 7200 900 1209600";
 
     public Discovery(InfraConfig config, Network network, Firewall firewall, Resource parent)
         : base("Discovery", "discovery", config, parent)
     {
-        // Others associate their VPCs with the zone, and the provider would take those away.
+        // Other teams may associate their VPCs with the hosted zone, and Pulumi would otherwise remove those associations.
         var options = Kept;
         if (!config.Moving.Contains(ZoneName)) options.IgnoreChanges.Add("vpcs");
 
@@ -41,7 +40,7 @@ public sealed class Discovery : Part
         {
             Name = config.DnsZone,
             Comment = $"Slots of the Elasticsearch cluster {config.ClusterName}",
-            // The slots write their own records, and those must not block the deletion of the zone.
+            // The slots create their own DNS records, which must not block the deletion of the hosted zone.
             ForceDestroy = true,
             Vpcs = new ZoneVpcArgs { VpcId = network.Vpc.Id },
             Tags = Tags(ZoneName),
@@ -65,8 +64,8 @@ public sealed class Discovery : Part
     public static string ClientName(string zone) => $"elasticsearch.{zone}";
 
     /// <summary>
-    /// Shortens the time for which a missing name is cached. The first nodes look for masters that have not booted
-    /// yet, and with Route 53's own record the VPC's resolver would answer "no such name" for five minutes.
+    /// Shortens the negative caching TTL. The first nodes look up masters that have not booted yet, and with Route 53's default SOA record,
+    /// the VPC's resolver would keep returning "no such name" for five minutes.
     /// </summary>
     private Record AddAuthority()
     {
@@ -130,9 +129,9 @@ public sealed class Discovery : Part
             LoadBalancerType = "network",
             Subnets = network.AllPrivateSubnets.Select(subnet => subnet.Id).Concat(notLeftYet).ToArray(),
             SecurityGroups = firewall.Balancer!.Id,
-            // Clients of the endpoint service come from addresses that no security group rule here knows.
+            // Clients of the endpoint service connect from addresses that our security group rules do not list.
             EnforceSecurityGroupInboundRulesOnPrivateLinkTraffic = isShared ? (Input<string>)"off" : null,
-            // A zone whose only data slot is being rolled still answers.
+            // Keeps serving clients in a zone while its only data slot restarts.
             EnableCrossZoneLoadBalancing = true,
             EnableDeletionProtection = false,
             Tags = Tags("balancer"),
@@ -151,9 +150,8 @@ public sealed class Discovery : Part
             DeregistrationDelay = DeregistrationSeconds,
             HealthCheck = new TargetGroupHealthCheckArgs
             {
-                // Elasticsearch closes this port a while before a roll stops the node, so the balancer has stopped
-                // sending it connections by then. Without a master the port is closed on all nodes, and the balancer
-                // then sends connections to all of them again.
+                // Elasticsearch closes the readiness port some time before a roll stops the node, so the load balancer stops sending it
+                // connections in time. If no master is elected, all nodes close the port, and the load balancer fails open.
                 Protocol = "TCP",
                 Port = $"{Firewall.ReadinessPort}",
                 Interval = HealthSeconds,

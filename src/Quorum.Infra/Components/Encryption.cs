@@ -6,7 +6,7 @@ using Quorum.Infra.Rights;
 namespace Quorum.Infra.Components;
 
 /// <summary>
-/// The KMS key of volumes, snapshots, logs and secrets. It is managed by AWS, created by this stack, or given.
+/// The KMS key for volumes, snapshots, logs and secrets: an AWS-managed key, a key that this stack creates, or an existing key.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Encryption : Part

@@ -13,7 +13,7 @@ public sealed class Endpoints : Part
     public static readonly IReadOnlyList<string> Services =
         ["ecr.api", "ecr.dkr", "ecs", "ecs-agent", "ecs-telemetry", "logs", "ssm", "ssmmessages", "ec2messages"];
 
-    /// <summary>The regions opened before 2024. In later ones the SSM agent uses only ssmmessages.</summary>
+    /// <summary>The regions that have an ec2messages endpoint. In regions opened since 2024, the SSM agent uses only ssmmessages.</summary>
     private static readonly string[] WithEc2Messages =
     [
         "af-south-1", "ap-east-1", "ap-northeast-1", "ap-northeast-2", "ap-northeast-3", "ap-south-1", "ap-south-2",

@@ -7,8 +7,8 @@ using Quorum.Infra.Kibana;
 namespace Quorum.Infra.Components;
 
 /// <summary>
-/// The security groups and their rules. An inbound rule names another group as its source. Only the rules for clients
-/// in other VPCs, for SSH and for endpoints name addresses.
+/// The security groups and their rules. Most inbound rules use another security group as their source. Only the rules for clients in other
+/// VPCs, for SSH and for endpoints use CIDR blocks.
 /// </summary>
 public sealed class Firewall : Part
 {
@@ -27,7 +27,7 @@ public sealed class Firewall : Part
         Between("transport", Slots, Slots, TransportPort, "Elasticsearch transport between the slots");
         Out("slots-https", Slots, "AWS services and the image registry through NAT or endpoints");
 
-        // The order matters: each group's rules name the groups above it.
+        // The order matters, because each security group's rules refer to groups that were created earlier.
         if (config.LoadBalancer) Balancer = AddBalancer();
         if (config.Bastion) Bastion = AddBastion();
         if (config.Kibana) Kibana = AddKibana();
@@ -70,7 +70,7 @@ public sealed class Firewall : Part
         Between("bastion-slots", bastion, Slots, HttpPort, "Elasticsearch HTTP from the bastion");
         Between("slots-http", Slots, Slots, HttpPort, "Elasticsearch HTTP from a slot that stands in for the bastion");
 
-        // The proof of a roll writes through the load balancer too, as the cluster's clients do.
+        // A roll's test writes also go through the load balancer, like those of real clients.
         if (Balancer is not null)
             Between("bastion-balancer", bastion, Balancer, HttpPort, "Elasticsearch HTTP from the bastion");
 
@@ -97,7 +97,7 @@ public sealed class Firewall : Part
 
     private SecurityGroup AddKibanaBalancer()
     {
-        // With "kibana-balancer", the group's name would also be one of a cluster whose name ends with "-kibana".
+        // The name "kibana-balancer" could collide with the balancer group of a cluster whose name ends with "-kibana".
         var balancer = Group("kibana-address", "Load balancer of Kibana");
         Between("address-kibana", balancer, Kibana!, KibanaComponent.Port, "Kibana from its load balancer");
         Between("clients-address", Clients, balancer, HttpsPort, "Kibana HTTPS from the clients of the cluster");
@@ -114,7 +114,7 @@ public sealed class Firewall : Part
         if (Bastion is not null)
             Between("bastion-endpoints", Bastion, endpoints, HttpsPort, "AWS services from the bastion");
 
-        // The endpoints' private DNS names apply to the whole VPC, so every workload in it must be let in.
+        // The endpoints' private DNS names apply to the entire VPC, so every workload in the VPC needs access.
         var blocks = network.Given?.Blocks ?? [Config.VpcCidr];
         foreach (var block in blocks)
         {

@@ -10,9 +10,9 @@ namespace Quorum.Infra.Components;
 /// The nightly smoke test has a role that changes nothing.
 /// </summary>
 /// <remarks>
-/// The trust policy names the subject in both of GitHub's forms: the immutable one, with the ids of owner and
-/// repository, and the one with names only, which older repositories have. A separate condition checks the
-/// repository's id, so that whoever takes over an abandoned name does not get in.
+/// The trust policy accepts both forms of GitHub's subject claim: the immutable form with owner and repository IDs, and the name-only form
+/// that older repositories use. A separate condition checks the repository ID, so that someone who takes over an abandoned repository name
+/// cannot assume the role.
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class GitHubTrust : Part
@@ -20,7 +20,8 @@ public sealed class GitHubTrust : Part
     private const string Issuer = "token.actions.githubusercontent.com";
 
     /// <summary>
-    /// The GitHub environment of nightly.yml. The subject of a job with an environment names it, and not the branch.
+    /// The GitHub environment of nightly.yml. When a job uses an environment, its OIDC subject contains the environment instead of the
+    /// branch.
     /// </summary>
     private const string NightlyEnvironment = "nightly";
 
@@ -30,7 +31,7 @@ public sealed class GitHubTrust : Part
     /// </summary>
     private const int DeploySessionSeconds = 6 * 3600, DefaultSessionSeconds = 3600;
 
-    /// <summary>The GitHub environment of plan.yml. Any branch may use it, so it is trusted only on request.</summary>
+    /// <summary>The GitHub environment of plan.yml. Any branch can use it, so it is trusted only if the team opts in.</summary>
     private const string PlanEnvironment = "plan";
 
     public GitHubTrust(InfraConfig config, Access access, Output<MadeArns> made, Resource parent)
@@ -89,7 +90,8 @@ public sealed class GitHubTrust : Part
         [
             $"environment:{NightlyEnvironment}",
             $"ref:refs/heads/{Config.GitHubBranch}",
-            // refresh.yml takes its region from the deploy environment, whose own role may do all of this anyway.
+            // refresh.yml runs in the deploy environment to read the region. Trusting that environment is safe, because its deploy role
+            // already has all of the nightly role's permissions.
             $"environment:{Config.GitHubEnvironment}",
         ];
         if (Config.GitHubPlans) subjects.Add($"environment:{PlanEnvironment}");
@@ -113,7 +115,8 @@ public sealed class GitHubTrust : Part
             Tags = Tags($"role-{name}"),
         };
 
-        // The stack's own boundary has only the rights of the nodes, so it would not let a workflow do its work.
+        // Use only a boundary that the team supplied. The stack's own boundary allows only what the nodes need, and would block the
+        // workflows.
         if (Config.GivenBoundary is { } boundary) args.PermissionsBoundary = boundary;
 
         return new($"role-{name}", args, Child);

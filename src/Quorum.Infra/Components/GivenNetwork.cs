@@ -3,8 +3,7 @@ using Pulumi.Aws.Ec2;
 namespace Quorum.Infra.Components;
 
 /// <summary>
-/// The VPC and the private subnets that the configuration names. Somebody else owns them, so Quorum neither creates
-/// nor changes them.
+/// An existing VPC and its private subnets, as specified in the configuration. Quorum does not own them and never changes them.
 /// </summary>
 internal sealed class GivenNetwork
 {
@@ -14,13 +13,13 @@ internal sealed class GivenNetwork
     public List<string> Blocks { get; } = [];
 
     /// <summary>
-    /// The services for which somebody else's endpoint already has the private DNS name. A VPC can have only one such
-    /// endpoint for each service.
+    /// The AWS services for which the VPC already has another owner's endpoint with private DNS. A VPC can have only one such endpoint per
+    /// service.
     /// </summary>
     public List<string> Served { get; } = [];
 
     /// <summary>Looks up the VPC and the subnets before anything is planned.</summary>
-    /// <returns>Null when the cluster makes its own network.</returns>
+    /// <returns>Null if the cluster creates its own network.</returns>
     public static async Task<GivenNetwork?> FindAsync(InfraConfig config)
     {
         if (config.VpcId.Length == 0) return null;
@@ -33,7 +32,7 @@ internal sealed class GivenNetwork
         return given;
     }
 
-    /// <summary>Records a problem for each expectation that is not met, or one if the lookup fails.</summary>
+    /// <summary>Records a problem for each unmet requirement, or a single problem if the lookup fails.</summary>
     private async Task CheckAsync(string key, string id, Func<Task<List<string>>> inspect)
     {
         try
@@ -43,8 +42,8 @@ internal sealed class GivenNetwork
         }
         catch (Exception failure)
         {
-            // The provider's message says whether the resource is missing or the credentials may not read it.
-            Problems.Add(new(key, id, $"it cannot be read: {failure.Message}"));
+            // The provider's message shows whether the resource is missing or access was denied.
+            Problems.Add(new(key, id, $"the resource cannot be read: {failure.Message}"));
         }
     }
 
@@ -63,7 +62,7 @@ internal sealed class GivenNetwork
 
         if (vpc.EnableDnsSupport && vpc.EnableDnsHostnames) return [];
         return
-            ["a VPC with enableDnsSupport and enableDnsHostnames: without them the nodes' private names mean nothing"];
+            ["a VPC with enableDnsSupport and enableDnsHostnames, which are needed to resolve the nodes' private DNS names"];
     }
 
     /// <summary>Returns the expectations that the subnet does not meet.</summary>
@@ -75,7 +74,7 @@ internal sealed class GivenNetwork
         var unmet = new List<string>();
         if (subnet.VpcId != config.VpcId) unmet.Add($"a subnet of {config.VpcId}; it is in {subnet.VpcId}");
         if (subnet.AvailabilityZone != zone) unmet.Add($"a subnet in {zone}; it is in {subnet.AvailabilityZone}");
-        if (subnet.MapPublicIpOnLaunch) unmet.Add("a private subnet; it gives public addresses to its machines");
+        if (subnet.MapPublicIpOnLaunch) unmet.Add("a private subnet; this subnet assigns public IP addresses to its instances");
         return unmet;
     }
 

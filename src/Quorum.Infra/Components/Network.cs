@@ -4,13 +4,13 @@ using Pulumi.Aws.Ec2;
 
 namespace Quorum.Infra.Components;
 
-/// <summary>A VPC or a subnet, whether this stack creates it or the configuration names it.</summary>
+/// <summary>A VPC or a subnet, either created by this stack or specified in the configuration.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Place(Output<string> Id);
 
 /// <summary>
-/// The VPC across the zones, with its routes out. Public subnets hold only NAT gateways, and private subnets hold
-/// everything else. Nothing is created when the configuration names an existing network.
+/// The multi-zone VPC and its outbound routes. Public subnets contain only NAT gateways, and private subnets contain everything else.
+/// Nothing is created if the configuration specifies an existing network.
 /// </summary>
 public sealed class Network : Part
 {
@@ -37,10 +37,10 @@ public sealed class Network : Part
     /// <summary>The private subnets, one in each zone.</summary>
     public IReadOnlyList<Place> PrivateSubnets => [.. privateSubnets.Take(Config.ZoneLetters.Count)];
 
-    /// <summary>The same, and last the subnet of the former zone if there is one.</summary>
+    /// <summary>The private subnets, followed by the subnet of a zone that the cluster is leaving, if any.</summary>
     internal IReadOnlyList<Place> AllPrivateSubnets => privateSubnets;
 
-    /// <summary>The facts about a given network, or null when the cluster has its own.</summary>
+    /// <summary>Details of the existing network that the cluster uses, or null if the cluster creates its own.</summary>
     internal GivenNetwork? Given { get; init; }
 
     private Vpc AddVpc() => new("vpc", new()
@@ -121,7 +121,7 @@ public sealed class Network : Part
             VpcId = Vpc.Id,
             AvailabilityZone = zone,
             CidrBlock = cidr,
-            // Even public subnets assign no public addresses, because NAT gateways bring their own.
+            // Even public subnets assign no public addresses, because NAT gateways use Elastic IPs.
             MapPublicIpOnLaunch = false,
             Tags = Tags(name),
         }, Child);
