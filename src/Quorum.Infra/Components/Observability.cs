@@ -8,9 +8,9 @@ using Quorum.Infra.Kibana;
 namespace Quorum.Infra.Components;
 
 /// <summary>
-/// The log group, the dashboard, and the alarms that need a person. Every five minutes each slot reports what AWS
-/// cannot know (<c>userdata/report.sh</c>), and the elected master's slot also reports for the cluster. Missing data
-/// counts as a breach by default, because a slot that is down reports nothing.
+/// The log group, the dashboard and the alarms. Every five minutes, each slot publishes the metrics that AWS cannot measure
+/// (<c>userdata/report.sh</c>), and the elected master's slot also publishes cluster-wide metrics. Missing data counts as a breach by
+/// default, because a slot that is down publishes nothing.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Observability : Part
@@ -18,7 +18,7 @@ public sealed class Observability : Part
     /// <summary>Namespace of the metrics that the slots report themselves.</summary>
     public const string MetricNamespace = "Quorum";
 
-    /// <summary>These metrics say how full a slot's data volume is. The forecast reads them.</summary>
+    /// <summary>The metrics for the usage of a slot's data volume. The disk forecast reads them.</summary>
     internal const string DiskUsedBytes = "DiskUsedBytes", DiskUsedPercent = "DiskUsedPercent";
 
     private const int Minute = 60, Report = 300, Quarter = 900, Hour = 3600;
@@ -27,12 +27,15 @@ public sealed class Observability : Part
     private const int KibanaDownReports = 2;
     private const string Test = "test", SnapshotAgeMinutes = "SnapshotAgeMinutes";
 
-    /// <summary>This is half an hour at full load. A new instance has no credits, and borrows a few to start.</summary>
+    /// <summary>
+    /// The surplus CPU credits allowed per vCPU: half an hour at full load. The limit is not zero, because a new instance has no credits
+    /// and borrows a few while it starts.
+    /// </summary>
     private const int BorrowedCreditsPerCpu = 30;
 
     /// <summary>
-    /// Keeps missing data from firing an alarm. It is for metrics that instances with an earlier start-up script do not
-    /// report, and for those that AWS publishes late.
+    /// The TreatMissingData value that keeps missing data from firing an alarm. Used for metrics that instances with an older startup
+    /// script do not publish, and for metrics that AWS publishes late.
     /// </summary>
     private const string Unknown = "missing";
 
@@ -77,14 +80,14 @@ public sealed class Observability : Part
     public LogGroup Logs { get; }
 
     /// <summary>
-    /// It follows from the name. The resource's own ARN is unknown while a deleted group is planned again, so a preview would
-    /// update each policy that has it, and ask for an administrator.
+    /// The log group's ARN, computed from its name. Pulumi does not know the resource's ARN while it plans to recreate a deleted log group.
+    /// Using that ARN would make the preview update every policy that contains it, which requires an administrator.
     /// </summary>
     internal string LogsArn => Config.Arn("logs", $"log-group:{Config.LogGroup}");
 
     /// <summary>
-    /// Returns the IAM pattern of the cluster's alarm names. No cluster's name has a slash, so the pattern cannot match
-    /// another cluster's alarms.
+    /// Returns the IAM pattern for the cluster's alarm names. Cluster names cannot contain a slash, so the pattern cannot match another
+    /// cluster's alarms.
     /// </summary>
     public static string AlarmNames(InfraConfig config) => $"{config.ClusterName}/*";
 
@@ -98,7 +101,9 @@ public sealed class Observability : Part
         WatchCredits(slot);
     }
 
-    /// <summary>The alarm <c>snapshot-age</c> stays beside these, because only it fires when nothing is reported.</summary>
+    /// <summary>
+    /// Returns the alarms for late snapshots and backups. <c>snapshot-age</c> is still needed, because it alone fires on missing data.
+    /// </summary>
     private IEnumerable<Watched> SnapshotMetrics()
     {
         var plan = Config.Snapshots;
@@ -137,7 +142,7 @@ public sealed class Observability : Part
         }, Child);
     }
 
-    // Nothing reports this metric, so CloudWatch ends each test by itself.
+    // This metric is never published, so CloudWatch resets the alarm automatically after each test.
     private void AddTestAlarm() => Alarm(Test, slot: null, periods: 1, new()
     {
         Namespace = $"{MetricNamespace}/Test",
@@ -198,7 +203,8 @@ public sealed class Observability : Part
     private static Dictionary<string, string> GroupDimension(Slot slot) =>
         new() { ["AutoScalingGroupName"] = slot.GroupName };
 
-    // ECS reports a service's CPU use only while a task runs. It does so even without Container Insights.
+    // ECS publishes a service's CPU metric only while a task runs, so missing data means that Kibana is down. This works without Container
+    // Insights.
     private void WatchKibana() => Alarm(KibanaComponent.Name, null, KibanaDownReports, new()
     {
         Namespace = "AWS/ECS",
@@ -215,11 +221,13 @@ public sealed class Observability : Part
         TreatMissingData = "breaching",
     });
 
-    /// <summary>A team's own certificate may last only 30 days, and its alarm must not fire while it is fresh.</summary>
+    /// <summary>
+    /// Lowers the certificate alarm's threshold for a team's own certificate, which may be valid for only 30 days in total.
+    /// </summary>
     private Watched Fitted(Watched watched) =>
         watched.Name == "certificate" && Config.HttpsCertificate.Length > 0 ? watched with { Limit = 5 } : watched;
 
-    /// <param name="slot">Null for an alarm of the whole cluster.</param>
+    /// <param name="slot">The slot's name, or null for a cluster-wide alarm.</param>
     private void Alarm(Watched watched, string? slot)
     {
         var dimensions = new Dictionary<string, string> { ["Cluster"] = Config.ClusterName };
@@ -249,7 +257,7 @@ public sealed class Observability : Part
         {
             args.AlarmActions = [.. topics];
 
-            // The end of a test notifies nobody, so that each action in that alarm's history is a test.
+            // The test alarm sends no OK notification, so that each action in its history corresponds to one test.
             if (kind != Test) args.OkActions = [.. topics];
         }
 

@@ -7,8 +7,8 @@ using Pulumi.Aws.Iam;
 namespace Quorum.Infra.Components;
 
 /// <summary>
-/// A component with one concern. Logical names are unique in the whole stack, not only within a type. So a name alone
-/// identifies a resource in messages, in the drift guard's permission and in the exported graph.
+/// The base class of the stack's components. Logical names are unique across the stack, not only within a resource type. A name alone
+/// therefore identifies a resource in messages, in <c>--allow</c> and in the exported graph.
 /// </summary>
 public abstract class Part(string type, string name, InfraConfig config, Resource parent)
     : ComponentResource($"quorum:index:{type}", name, new ComponentResourceOptions { Parent = parent })
@@ -28,12 +28,14 @@ public abstract class Part(string type, string name, InfraConfig config, Resourc
     /// </summary>
     protected CustomResourceOptions Kept => new() { Parent = this, Protect = true };
 
-    /// <summary>The path of a role, policy or instance profile. AWS's default is left out, as in released stacks.</summary>
+    /// <summary>
+    /// The IAM path for roles, policies and instance profiles. Null for the default path, to match stacks from earlier releases.
+    /// </summary>
     private protected Input<string>? IamPath => Config.IamPath == "/" ? null : (Input<string>)Config.IamPath;
 
     protected CustomResourceOptions After(Resource other) => new() { Parent = this, DependsOn = { other } };
 
-    /// <param name="others">A component stands for all of its resources.</param>
+    /// <param name="others">The resources to depend on. Depending on a component means depending on all of its resources.</param>
     private protected CustomResourceOptions After(Resource[] others) =>
         new() { Parent = this, DependsOn = [.. others] };
 
@@ -52,13 +54,13 @@ public abstract class Part(string type, string name, InfraConfig config, Resourc
     protected void AddPolicy(string name, Role role, Output<string> document) =>
         _ = new RolePolicy($"policy-{name}", new() { Name = name, Role = role.Name, Policy = document }, Child);
 
-    /// <summary>Describes a machine with an encrypted root volume, whose metadata service requires a token.</summary>
-    /// <param name="hops">How many network hops the metadata service's answer may take. Two reach a container.</param>
+    /// <summary>Returns launch template arguments for an instance with an encrypted root volume and IMDSv2 required.</summary>
+    /// <param name="hops">The hop limit of the instance metadata service. A container needs 2.</param>
     protected static LaunchTemplateArgs Machine(
         string name, string instanceType, string image, InstanceProfile profile, int hops) =>
         Machine(name, instanceType, image, profile, hops, key: null);
 
-    /// <param name="key">The key of the root volume. Null leaves it to the account's default.</param>
+    /// <param name="key">The root volume's KMS key, or null for the account's default key.</param>
     private protected static LaunchTemplateArgs Machine(
         string name, string instanceType, string image, InstanceProfile profile, int hops, Output<string>? key)
     {
@@ -92,7 +94,10 @@ public abstract class Part(string type, string name, InfraConfig config, Resourc
         };
     }
 
-    /// <summary>Tags what a launch makes. An account's policy looks at each of these in the call itself.</summary>
+    /// <summary>
+    /// Tags the instance, root volume and network interface at launch, because an account policy may require the tags in the launch
+    /// request.
+    /// </summary>
     private protected void TagAtLaunch(LaunchTemplateArgs machine, string name, Dictionary<string, string> ofTheInstance)
     {
         Add("instance", ofTheInstance);
@@ -128,7 +133,7 @@ public abstract class Part(string type, string name, InfraConfig config, Resourc
             HealthCheckType = "EC2",
             HealthCheckGracePeriod = GracePeriodSeconds,
             DefaultInstanceWarmup = WarmupSeconds,
-            // Pulumi would otherwise wait for an instance that needs its volume, and one slot could block all others.
+            // Do not wait for the instance. A slot that is still waiting for its volume could otherwise block all other slots.
             WaitForCapacityTimeout = "0",
             Tags = [.. groupTags],
         };

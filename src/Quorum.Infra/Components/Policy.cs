@@ -5,10 +5,10 @@ namespace Quorum.Infra.Components;
 
 /// <summary>One statement of an IAM policy.</summary>
 /// <param name="Because">
-/// Why the right is needed, or why it cannot be narrower, in letters and digits. It becomes the Sid, so that the
-/// reason can also be read in the account.
+/// Why the permission is needed, or why it cannot be narrower. Use only letters and digits: the text becomes the Sid, so that the reason is
+/// also visible in the AWS account.
 /// </param>
-/// <param name="Conditions">The conditions, all of which must hold.</param>
+/// <param name="Conditions">The conditions, all of which must be met.</param>
 public sealed record Statement(
     string? Because,
     string[] Actions,
@@ -17,7 +17,7 @@ public sealed record Statement(
 {
     public string Effect { get; init; } = "Allow";
 
-    /// <summary>Whom the statement is about. Only trust policies and resource policies have a principal.</summary>
+    /// <summary>The principal that the statement applies to. Only trust policies and resource policies have one.</summary>
     public (string Kind, string Value)? Principal { get; init; }
 }
 
@@ -29,8 +29,8 @@ public static class Policy
     };
 
     /// <param name="actions">
-    /// The actions, separated by white space. An action without a service prefix takes that of the action before it,
-    /// as in <c>ecs:RunTask StopTask</c>.
+    /// The actions, separated by white space. An action without a service prefix inherits the previous action's prefix, as in
+    /// <c>ecs:RunTask StopTask</c>.
     /// </param>
     public static Statement Allow(
         string? because,
@@ -65,7 +65,7 @@ public static class Policy
         return JsonSerializer.Serialize(new { Version = "2012-10-17", Statement = json }, Options);
     }
 
-    /// <summary>Numbers a repeated reason, because IAM refuses two statements with the same Sid.</summary>
+    /// <summary>Appends a number to a repeated Sid, because IAM refuses two statements with the same Sid.</summary>
     private static string? UniqueSid(string? reason, Dictionary<string, int> timesUsed)
     {
         if (reason is null) return null;

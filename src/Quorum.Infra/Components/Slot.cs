@@ -56,8 +56,8 @@ public sealed class Slot : Part
         machine.UserData = context.Discovery.Zone.ZoneId.Apply(zone => UserData.Base64(Config, Spec, zone));
         machine.VpcSecurityGroupIds = context.Firewall.Slots.Id;
 
-        // Unlimited is AWS's default, but an account can change that. A new instance has no credits, and would be
-        // throttled while it recovers shards.
+        // Set unlimited credits explicitly, because an account can change the default. A new instance has no CPU credits, and would
+        // otherwise be throttled while it recovers shards.
         if (InstanceTypes.Find(Spec.InstanceType) is { Burstable: true })
             machine.CreditSpecification = new LaunchTemplateCreditSpecificationArgs { CpuCredits = "unlimited" };
 
@@ -66,7 +66,7 @@ public sealed class Slot : Part
         machine.UpdateDefaultVersion = true;
         machine.Tags = SlotTags($"{Spec.Name}-template");
 
-        // The image is ignored, or every new AMI that AWS recommends would replace all slots' instances at once.
+        // Ignore AMI changes. Otherwise every new AMI that AWS recommends would replace all slots' instances at once.
         var options = Child;
         var keepsItsImage = !Config.PinsAmiOf(Spec.InstanceType) && !Spec.HasNewProcessor;
         if (keepsItsImage) options.IgnoreChanges.Add("imageId");
@@ -94,7 +94,9 @@ public sealed class Slot : Part
         _ = new Group($"{Spec.Name}-group", args, After([Volume, .. context.BeforeTheFirstBoot]));
     }
 
-    /// <summary>The provider detaches what the list lacks, but nothing when the list is left out. So an empty one is sent too.</summary>
+    /// <summary>
+    /// Returns the slot's target groups. An empty list must be passed too, because the provider detaches nothing if the list is omitted.
+    /// </summary>
     private InputList<string> TargetGroups(Discovery discovery)
     {
         var ofTheTeam = Config.Kept.TeamTargets?.GetValueOrDefault(Spec.Name) ?? [];
@@ -103,7 +105,7 @@ public sealed class Slot : Part
         return arns.ToArray();
     }
 
-    /// <summary>Auto Scaling starts the first of these types for which the zone has capacity.</summary>
+    /// <summary>Returns a policy with which Auto Scaling launches the first listed instance type that has capacity in the zone.</summary>
     private static GroupMixedInstancesPolicyArgs InTurn(LaunchTemplate template, string[] types, int onDemandPercent) => new()
     {
         InstancesDistribution = new GroupMixedInstancesPolicyInstancesDistributionArgs

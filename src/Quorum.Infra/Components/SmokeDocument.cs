@@ -6,10 +6,9 @@ using System.Text.Json.Serialization;
 namespace Quorum.Infra.Components;
 
 /// <summary>
-/// The Systems Manager document that queries the private cluster as its smoke user. Whoever may send only this document
-/// to the bastion gets no shell there and no other user's password. The password's parameter is fixed here. Systems
-/// Manager validates the sender's values, and the script has them in single quotes. The script sends requests only to
-/// the cluster's nodes.
+/// The Systems Manager document that queries the private cluster as the smoke user. A caller who may run only this document gets neither a
+/// shell on the bastion nor another user's password. To ensure that, the document fixes the password's parameter path, validates and
+/// single-quotes the caller's values, and sends requests only to the cluster's nodes.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class SmokeDocument
@@ -27,8 +26,8 @@ public static class SmokeDocument
     private static readonly string[] ReservedByAws = ["aws", "amazon", "amzn"];
 
     /// <summary>
-    /// Returns the document's name, with a prefix where AWS would refuse the plain one. No cluster's name has a dot,
-    /// so the prefixed name cannot be another cluster's.
+    /// Returns the document's name. Adds "quorum." if the name would start with a prefix that AWS reserves. The result cannot collide with
+    /// another cluster's document, because cluster names contain no dots.
     /// </summary>
     public static string Name(string clusterName)
     {

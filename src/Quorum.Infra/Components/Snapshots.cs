@@ -29,7 +29,7 @@ public sealed class Snapshots : Part
         RegisterOutputs();
     }
 
-    /// <summary>Elasticsearch writes this object after every snapshot, so its age is the last snapshot's.</summary>
+    /// <summary>The S3 object that Elasticsearch rewrites after every snapshot. Its age shows how old the last snapshot is.</summary>
     public const string LatestKey = "index.latest";
 
     public Bucket Bucket { get; }
@@ -69,8 +69,8 @@ public sealed class Snapshots : Part
     }
 
     /// <summary>
-    /// Expires only superseded versions and abandoned uploads. Elasticsearch's snapshot lifecycle management decides
-    /// which snapshots to keep, and a file that it still needs must not vanish.
+    /// Expires only noncurrent object versions and abandoned uploads. Current objects must never expire, because Elasticsearch's snapshot
+    /// lifecycle management decides which files are still needed.
     /// </summary>
     private void ExpireLeftovers(BucketVersioning versioning)
     {

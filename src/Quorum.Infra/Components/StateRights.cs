@@ -3,9 +3,9 @@ using static Quorum.Infra.Components.Policy;
 namespace Quorum.Infra.Components;
 
 /// <summary>
-/// The rights on Pulumi's state bucket and on the key of its secrets. A person creates both before the first
-/// deployment, and several stacks may share them. A role gets only this stack's objects, so that staging's workflow
-/// cannot rewrite production's state.
+/// The permissions for Pulumi's state bucket and for the KMS key that encrypts the state's secrets. Both are created manually before the
+/// first deployment, and several stacks may share them. A role can access only this stack's objects, so that staging's workflow cannot
+/// overwrite production's state.
 /// </summary>
 internal sealed class StateRights(InfraConfig config, string stack)
 {
@@ -47,7 +47,7 @@ internal sealed class StateRights(InfraConfig config, string stack)
             return [Allow(because, action, [keyArn])];
         }
 
-        // A policy cannot name a key by its alias, so the alias becomes a condition.
+        // An IAM policy cannot use an alias as the key's resource, so the alias is matched in a condition.
         var arnPrefix = aliasStart > 0 ? name[..aliasStart] : accountPrefix;
         var alias = name[aliasStart..];
         return
@@ -57,7 +57,7 @@ internal sealed class StateRights(InfraConfig config, string stack)
     }
 
     /// <summary>Parses <c>scheme://name?region=…</c>.</summary>
-    /// <returns>Null for a URL with another scheme, which needs no rights on AWS.</returns>
+    /// <returns>Null for a URL with another scheme, which needs no AWS permissions.</returns>
     private static (string Name, string Region)? Parse(InfraConfig config, string url, string scheme)
     {
         if (!url.StartsWith(scheme, StringComparison.Ordinal)) return null;

@@ -26,19 +26,19 @@ public static class UserData
         foreach (var (name, value) in Placeholders(config, slot, hostedZone))
         {
             if (!value.All(IsSafeInShell))
-                throw new InvalidOperationException($"{name} = {value} cannot stand in a shell script");
+                throw new InvalidOperationException($"{name} = {value} contains characters that are unsafe in a shell script");
             script = script.Replace($"@{name}@", value, StringComparison.Ordinal);
         }
 
         var leftover = Regex.Match(script, "@[A-Z_]+@");
         if (leftover.Success) throw new InvalidOperationException($"userdata/slot.sh: {leftover.Value} has no value");
 
-        // The team's text comes last, so that nothing in it is taken for a placeholder.
+        // Insert the team's boot commands last, so that nothing in them is mistaken for a placeholder.
         if (config.BootCommands.Count > 0)
             script = script.Replace(": boot commands", BootScript.Command(config), StringComparison.Ordinal);
 
         if (Encoding.UTF8.GetByteCount(script) > MaxBytes)
-            throw new InvalidOperationException($"userdata/slot.sh: over {MaxBytes} bytes, EC2 takes no more");
+            throw new InvalidOperationException($"userdata/slot.sh: the script is over {MaxBytes} bytes, EC2's limit for user data");
 
         return script;
     }
@@ -62,7 +62,7 @@ public static class UserData
 
     private static bool IsSafeInShell(char ch) => char.IsAsciiLetterOrDigit(ch) || ch is '-' or '.' or '/' or '_';
 
-    /// <summary>Leaves out comments, empty lines and indentation, for which EC2 has no room.</summary>
+    /// <summary>Reads a script and strips comments, empty lines and indentation, to fit EC2's size limit for user data.</summary>
     private static string Template(string name)
     {
         var resource = typeof(UserData).Assembly.GetManifestResourceStream(name)!;

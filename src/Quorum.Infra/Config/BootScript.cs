@@ -5,13 +5,13 @@ namespace Quorum.Infra.Config;
 /// <summary>The team's boot commands, as a part of an instance's user data.</summary>
 internal static class BootScript
 {
-    /// <summary>EC2 takes 16 KiB of user data, and a slot's own script needs the rest.</summary>
+    /// <summary>The size limit for boot commands. EC2 allows 16 KiB of user data, and the slot's own script needs the rest.</summary>
     public const int MostBytes = 1800;
 
-    /// <summary>Returns one command that runs them in a shell of their own, which ends at the first failure.</summary>
+    /// <summary>Returns one command that runs the boot commands in a separate shell, which exits at the first failure.</summary>
     public static string Command(InfraConfig config) => $"bash -euo pipefail -c '{Quoted(config)}'";
 
-    /// <summary>A problem never shows the commands, because somebody may have put a token into them.</summary>
+    /// <summary>Validates the boot commands. The problems never quote the commands, because they may contain a token.</summary>
     public static IEnumerable<ConfigProblem> Problems(InfraConfig config)
     {
         var text = Quoted(config);

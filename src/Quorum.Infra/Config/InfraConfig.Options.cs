@@ -5,166 +5,173 @@ using static Quorum.Infra.Config.InfraConfigValidator;
 
 namespace Quorum.Infra;
 
-// Each key is one declaration here. Only a rule that compares several keys stands in the validator.
+// Each configuration key is declared here, with its simple validation rules. Rules that compare several keys are in the validator.
 public sealed partial record InfraConfig
 {
-    /// <summary>An Application Load Balancer's own default.</summary>
+    /// <summary>The default idle timeout of an Application Load Balancer.</summary>
     internal const int AlbIdleSeconds = 60;
 
-    [Option("2 to 24 lower-case letters, digits and single hyphens")]
+    [Option("the cluster's name: 2 to 24 lower-case letters, digits and single hyphens")]
     public required string ClusterName { get; init; }
 
-    [Option("the same as `aws:region`; not China, GovCloud or an isolated one")]
+    [Option("the AWS region, which must match `aws:region`; China, GovCloud and isolated regions are not supported")]
     public required string Region { get; init; }
 
-    [Option("12 digits; the provider works in no other account")]
+    [Option("the 12-digit AWS account ID; the provider refuses any other account")]
     public required string AccountId { get; init; }
 
-    [Option("three zones, which name the slots", Example = "a,b,d")]
+    [Option("the letters of the three availability zones; they also appear in slot names", Example = "a,b,d")]
     public IReadOnlyList<string> ZoneLetters { get; init; } = ["a", "b", "c"];
 
-    [Option("slots with data in each zone, 1 to 30")]
+    [Option("number of data slots in each zone, 1 to 30")]
     [Range(1, 30)]
     public int SlotsPerZone { get; init; } = 1;
 
-    [Option("one more slot per zone, master-eligible and without data")]
+    [Option("adds one slot per zone that is master-eligible and holds no data")]
     public bool DedicatedMasters { get; init; }
 
-    [Option("of the data slots; at least 4 GiB of memory")]
+    [Option("instance type of the data slots; needs at least 4 GiB of memory")]
     public string InstanceType { get; init; } = "m6i.large";
 
     [Option(
-        "of the dedicated masters; same processor architecture",
+        "instance type of the dedicated masters; needs the same processor architecture as the data slots",
         Example = "m6i.xlarge",
         Needs = "dedicatedMasters")]
     public string MasterInstanceType { get; init; } = "m6i.large";
 
-    [Option("[types to try in turn](runbooks/zone-lost.md) when a zone has no capacity", Example = "m6a.large,m5.large", Quiet = true)]
+    [Option(
+        "[instance types to try in order](runbooks/zone-lost.md) when a zone has no capacity",
+        Example = "m6a.large,m5.large",
+        Quiet = true)]
     internal IReadOnlyList<string> FallbackInstanceTypes { get; init; } = [];
 
-    [Option("GiB of each data volume (gp3), 10 to 65536")]
+    [Option("size of each gp3 data volume in GiB, 10 to 65536")]
     [Range(MinVolume, MaxVolume)]
     public int VolumeSize { get; init; } = 100;
 
-    [Option("of each volume, [as far as its size allows](node-groups.md#keys)")]
+    [Option("IOPS of each volume, [limited by the volume's size](node-groups.md#keys)")]
     [Range(MinIops, MaxIops)]
     public int VolumeIops { get; init; } = 3000;
 
-    [Option("the same in MiB/s")]
+    [Option("throughput of each volume in MiB/s, limited by the volume's IOPS")]
     [Range(MinThroughput, MaxThroughput)]
     public int VolumeThroughput { get; init; } = 125;
 
-    [Option("GiB of a dedicated master's volume", Needs = "dedicatedMasters")]
+    [Option("size of a dedicated master's volume in GiB", Needs = "dedicatedMasters")]
     [Range(MinVolume, MaxVolume)]
     public int MasterVolumeSize { get; init; } = 20;
 
     [Option(
-        "empty: [the pinned or recommended AMI](getting-to-aws.md#8-amis). The deploy role starts your own only "
-            + "with the cluster's tag `quorum:cluster`",
+        "the slots' AMI; defaults to [the pinned or recommended AMI](getting-to-aws.md#8-amis). The deploy role can launch "
+            + "your own AMI only if it has the cluster's `quorum:cluster` tag",
         Example = "ami-0123456789abcdef0")]
     [Matches(EcsAmi.IdPattern, "an AMI id, e.g. ami-0123456789abcdef0, or nothing")]
     public string AmiId { get; init; } = "";
 
-    [Option("[groups of slots](node-groups.md) in JSON; the keys above are their defaults")]
+    [Option("[groups of slots](node-groups.md) as JSON; the slot and volume keys provide their defaults")]
     public string NodeGroups { get; init; } = "";
 
-    [Option("written by the pipeline: leaving slots and kept volumes", ByPipeline = true)]
+    [Option("written by the pipeline: slots that are being removed, and volumes that are kept", ByPipeline = true)]
     public string KeptSlots { get; init; } = "";
 
-    [Option("likewise: resources that must take a new VPC or processor", Example = "dns-zone", ByPipeline = true, Quiet = true)]
+    [Option(
+        "written by the pipeline: resources that must switch to a new VPC or processor architecture",
+        Example = "dns-zone",
+        ByPipeline = true,
+        Quiet = true)]
     internal IReadOnlyList<string> Moving { get; init; } = [];
 
-    [Option("private block of the VPC, /16 to /20")]
+    [Option("private CIDR block of the VPC, /16 to /20")]
     public string VpcCidr { get; init; } = "10.42.0.0/16";
 
-    [Option("`zone`: one in each zone; `one`: a single one, whose zone's loss cuts all slots off the registry")]
+    [Option("`zone`: a NAT gateway in each zone; `one`: a single gateway, so no slot can reach the registry if that zone fails")]
     [AllowedValues("zone", "one")]
     public string NatGateways { get; init; } = "zone";
 
-    [Option("[your own network](infrastructure.md#your-own-network)")]
+    [Option("ID of an existing VPC, to use [your own network](infrastructure.md#your-own-network)")]
     [Matches($"^vpc-{AwsId}", "the id of a VPC, e.g. vpc-0123456789abcdef0, or nothing")]
     public string VpcId { get; init; } = "";
 
-    [Option("its private subnets, in the order of `zoneLetters`", Needs = "vpcId")]
+    [Option("IDs of your VPC's private subnets, in the order of `zoneLetters`", Needs = "vpcId")]
     public IReadOnlyList<string> SubnetIds { get; init; } = [];
 
-    [Option("so that slots [need no NAT](infrastructure.md#your-own-network) for most services")]
+    [Option("creates VPC interface endpoints, so that slots [need no NAT](infrastructure.md#your-own-network) for most AWS services")]
     public bool InterfaceEndpoints { get; init; }
 
-    [Option("CloudWatch Container Insights")]
+    [Option("enables CloudWatch Container Insights")]
     public bool ContainerInsights { get; init; } = true;
 
     [Option(
-        "internal network load balancer, TCP 9200 passed through to [the slots that serve "
+        "creates an internal Network Load Balancer that forwards TCP port 9200 to [the slots that serve "
             + "clients](node-groups.md#the-load-balancer)")]
     public bool LoadBalancer { get; init; } = true;
 
     [Option(
-        "private blocks of [clients in other VPCs](infrastructure.md#clients-in-other-vpcs)",
+        "private CIDR blocks of [clients in other VPCs](infrastructure.md#clients-in-other-vpcs)",
         Example = "10.7.0.0/16",
         Needs = "loadBalancer")]
     public IReadOnlyList<string> ClientCidrs { get; init; } = [];
 
     [Option(
-        "ARNs of accounts, roles or users for PrivateLink",
+        "ARNs of the accounts, roles or users that may connect through PrivateLink",
         Example = "arn:aws:iam::222222222222:root",
         Needs = "loadBalancer",
         SeparatingPlus = @"\+(?=arn:)")]
     [Matches(Principal, "ARNs of accounts, roles or users, e.g. arn:aws:iam::123456789012:root; or nothing")]
     public IReadOnlyList<string> EndpointPrincipals { get; init; } = [];
 
-    [Option("the bastion")]
+    [Option("creates the bastion, through which you and the pipeline reach the cluster")]
     public bool Bastion { get; init; } = true;
 
-    [Option("its type, from its next instance on", Example = "t3.small")]
+    [Option("the bastion's instance type; a change applies when the instance is next replaced", Example = "t3.small")]
     public string BastionInstanceType { get; init; } = "t3.micro";
 
     [Option(
-        "empty: [the pinned AMI](getting-to-aws.md#8-amis), or the slots' if it fits",
+        "the bastion's AMI; defaults to [the pinned AMI](getting-to-aws.md#8-amis), or the slots' AMI if the architecture matches",
         Example = "ami-0123456789abcdef1")]
     [Matches(EcsAmi.IdPattern, "an AMI id, e.g. ami-0123456789abcdef0, or nothing")]
     public string BastionAmiId { get; init; } = "";
 
-    [Option("a block, at most /8, that may reach it by SSH", Example = "203.0.113.7/32")]
+    [Option("a CIDR block, no larger than /8, that may reach the bastion by SSH", Example = "203.0.113.7/32")]
     public string BastionSshCidr { get; init; } = "";
 
     [Option(
-        "one `IPv4:port` that the slots may reach, to [reindex from it](from-opensearch.md)",
+        "`IPv4:port` of one remote host that the slots may connect to, to [reindex from it](from-opensearch.md)",
         Example = "10.7.0.15:9200",
         Quiet = true)]
     public string ReindexFrom { get; init; } = "";
 
-    [Option("a period that CloudWatch Logs knows")]
+    [Option("days to keep logs; must be a retention period that CloudWatch Logs supports")]
     [AllowedValues(
         1, 3, 5, 7, 14, 30, 60, 90, 120, 150, 180, 365, 400, 545, 731, 1096, 1827, 2192, 2557, 2922, 3288, 3653)]
     public int LogRetentionDays { get; init; } = 30;
 
-    [Option("`aws`: managed by AWS; `own`: made by this stack; or a key's ARN")]
+    [Option("the encryption key: `aws` for AWS-managed keys, `own` for a key that this stack creates, or a key's ARN")]
     [Matches($@"^own\z|{KeyArn}", "aws, own, or the ARN of a key")]
     public string KmsKey { get; init; } = "aws";
 
     [Option("the SSM parameter with [your own certificate for port 9200](https-certificate.md)")]
     public string HttpsCertificate { get; init; } = "";
 
-    [Option("`own`: the union of the nodes' roles' rights; `off`; or a policy's ARN, for every role")]
+    [Option("the roles' permissions boundary: `own` (only what the node roles need), `off`, or a policy ARN to apply to every role")]
     [Matches($@"^off\z|{PolicyArn}", "own, off, or the ARN of a policy")]
     public string PermissionsBoundary { get; init; } = "own";
 
-    [Option("of every role, policy and instance profile", Example = "/teams/search/", Quiet = true)]
+    [Option("IAM path of every role, policy and instance profile", Example = "/teams/search/", Quiet = true)]
     [Matches(
         @"^(?!.{65})(?!/aws-(service-role|reserved)/)/([A-Za-z0-9_+=,.@-]+/)+\z",
-        "a path of up to 64 characters that begins and ends with /, and is not AWS's own, e.g. /teams/search/")]
+        "a path of up to 64 characters that begins and ends with /, and is not reserved by AWS, e.g. /teams/search/")]
     public string IamPath { get; init; } = "/";
 
     [Option(
-        "[on all that Quorum makes](tasks/tags.md)",
+        "[tags for every resource that Quorum creates](tasks/tags.md)",
         Example = """{"Cost Center":"4711","Owner":"team=search"}""",
         IsJson = true,
         Quiet = true)]
     public IReadOnlyDictionary<string, string> Tags { get; init; } = ImmutableDictionary<string, string>.Empty;
 
     [Option(
-        "keys of [others' tags](company-account.md#what-others-add); a final `*` makes a prefix",
+        "keys of [tags that others add](company-account.md#what-others-add) and Quorum ignores; a final `*` matches any suffix",
         Example = """["Patch Group","backup:*"]""",
         IsJson = true,
         Quiet = true)]
@@ -172,7 +179,7 @@ public sealed partial record InfraConfig
     internal IReadOnlyList<string> IgnoreTags { get; init; } = [];
 
     [Option(
-        "lines of bash for [each new instance](company-account.md#your-own-ami)",
+        "bash commands to run on [each new instance](company-account.md#your-own-ami)",
         Example = """["systemctl enable --now company-agent"]""",
         IsJson = true,
         Quiet = true)]
@@ -182,31 +189,31 @@ public sealed partial record InfraConfig
     [Matches(SnapshotSchedule.IntervalForm, SnapshotSchedule.Intervals)]
     public string SnapshotInterval { get; init; } = SnapshotSchedule.Nightly;
 
-    [Option("how long snapshots are kept", Quiet = true)]
+    [Option("days to keep snapshots", Quiet = true)]
     [Range(2, 3650)]
     public int SnapshotDays { get; init; } = 14;
 
-    [Option("bucket and region of [a second repository](backups.md)", Example = "acme-backups@eu-west-3", Quiet = true)]
+    [Option("bucket and region of [a second snapshot repository](backups.md)", Example = "acme-backups@eu-west-3", Quiet = true)]
     [Matches(Config.BackupBucket.Form, "a bucket's name and its region, e.g. acme-backups@eu-west-3")]
     public string BackupBucket { get; init; } = "";
 
     [Option(
-        "ARN of the KMS key that encrypts that bucket",
+        "ARN of the KMS key that encrypts the backup bucket",
         Example = "arn:aws:kms:eu-west-3:222222222222:key/backups",
         Needs = "backupBucket",
         Quiet = true)]
     [Matches(KeyArn, "the ARN of a key, not of an alias")]
     public string BackupKey { get; init; } = "";
 
-    [Option("time between snapshots in that bucket", Example = "6h", Needs = "backupBucket", Quiet = true)]
+    [Option("time between snapshots in the backup bucket", Example = "6h", Needs = "backupBucket", Quiet = true)]
     [Matches(SnapshotSchedule.IntervalForm, SnapshotSchedule.Intervals)]
     public string BackupInterval { get; init; } = "30m";
 
-    [Option("how long they are kept there", Needs = "backupBucket", Quiet = true)]
+    [Option("days to keep snapshots in the backup bucket", Needs = "backupBucket", Quiet = true)]
     [Range(2, 3650)]
     public int BackupDays { get; init; } = 30;
 
-    [Option("how long superseded snapshot files stay")]
+    [Option("days that S3 keeps overwritten or deleted snapshot files")]
     [Range(1, 3650)]
     public int SnapshotVersionDays { get; init; } = 30;
 
@@ -217,83 +224,84 @@ public sealed partial record InfraConfig
     public IReadOnlyList<string> RestoreFrom { get; init; } = [];
 
     [Option(
-        "ARNs of the KMS keys that encrypt those buckets",
+        "ARNs of the KMS keys that encrypt the `restoreFrom` buckets",
         Example = "arn:aws:kms:eu-central-1:123456789012:key/backups",
         Needs = "restoreFrom")]
     public IReadOnlyList<string> RestoreKeys { get; init; } = [];
 
-    [Option("an SNS topic of yours that alarms notify", Example = "arn:aws:sns:eu-central-1:123456789012:pager")]
+    [Option("ARN of your own SNS topic for alarm notifications", Example = "arn:aws:sns:eu-central-1:123456789012:pager")]
     [Matches(TopicArn, "the ARN of an SNS topic, or nothing")]
     public string AlarmTopicArn { get; init; } = "";
 
     [Option(
-        "addresses that [get the alarms](alarms.md)",
+        "email addresses that [receive the alarms](alarms.md)",
         Example = "ops@example.org",
         SeparatingPlus = @"(?<=@[^,+]*)\+",
         Quiet = true)]
-    [Matches(MailAddress, "a mail address, e.g. ops@example.org")]
+    [Matches(MailAddress, "an email address, e.g. ops@example.org")]
     public IReadOnlyList<string> AlarmEmails { get; init; } = [];
 
     [Option("the image's ECR repository")]
     public string RepositoryName { get; init; } = "quorum/elasticsearch";
 
-    [Option("what [Kibana](kibana.md) needs", Quiet = true)]
+    [Option("creates the resources that [Kibana](kibana.md) needs", Quiet = true)]
     public bool Kibana { get; init; }
 
-    [Option("GiB of [Kibana's task](tasks/slow-dashboards.md), 2 to 16", Example = "4", Needs = "kibana", Quiet = true)]
+    [Option("memory of [Kibana's task](tasks/slow-dashboards.md) in GiB, 2 to 16", Example = "4", Needs = "kibana", Quiet = true)]
     [Range(KibanaSize.LeastGiB, KibanaSize.MostGiB)]
     internal int KibanaMemory { get; init; } = KibanaSize.LeastGiB;
 
-    [Option("the name in [Kibana's address](tasks/kibana-address.md)", Example = "kibana.example.com", Needs = "kibana", Quiet = true)]
+    [Option("host name in [Kibana's address](tasks/kibana-address.md)", Example = "kibana.example.com", Needs = "kibana", Quiet = true)]
     [Matches(HostName, "a host name in lower case, without https:// or a path, e.g. kibana.example.com")]
     internal string KibanaHost { get; init; } = "";
 
     [Option(
-        "its certificate in ACM; gives Kibana a load balancer",
+        "ARN of the ACM certificate for `kibanaHost`; setting it gives Kibana a load balancer",
         Example = "arn:aws:acm:eu-central-1:123456789012:certificate/0a1b2c3d-0a1b-0a1b-0a1b-0a1b2c3d4e5f",
         Needs = "kibanaHost",
         Quiet = true)]
     internal string KibanaCertificate { get; init; } = "";
 
-    [Option("private blocks that may reach that balancer", Example = "10.8.0.0/16", Needs = "kibanaCertificate", Quiet = true)]
+    [Option(
+        "private CIDR blocks that may reach Kibana's load balancer", Example = "10.8.0.0/16", Needs = "kibanaCertificate", Quiet = true)]
     internal IReadOnlyList<string> KibanaCidrs { get; init; } = [];
 
-    [Option("seconds that this balancer waits for an answer, 60 to 300", Example = "300", Needs = "kibanaCertificate", Quiet = true)]
+    [Option("idle timeout of Kibana's load balancer in seconds, 60 to 300", Example = "300", Needs = "kibanaCertificate", Quiet = true)]
     [Range(AlbIdleSeconds, 300)]
     internal int KibanaTimeout { get; init; } = AlbIdleSeconds;
 
     [Option(
-        "a target group of yours that Kibana joins",
+        "ARN of your own target group to register Kibana with",
         Example = "arn:aws:elasticloadbalancing:eu-central-1:123456789012:targetgroup/tools/0123456789abcdef",
         Needs = "kibana",
         Quiet = true)]
     internal string KibanaTargetGroup { get; init; } = "";
 
     [Option(
-        "`owner@owner-id/repository@repository-id`; empty: no trust in GitHub",
+        "the GitHub repository that may deploy, as `owner@owner-id/repository@repository-id`; if empty, GitHub gets no access",
         Example = "octo-org@1234/search@9012")]
     public string GitHubRepository { get; init; } = "";
 
-    [Option("environment whose workflow may take the deploy role", Example = "live")]
+    [Option("the GitHub environment whose workflows may assume the deploy role", Example = "live")]
     public string GitHubEnvironment { get; init; } = "production";
 
-    [Option("branch whose workflow may take the nightly role", Example = "trunk")]
+    [Option("the branch whose workflows may assume the nightly role", Example = "trunk")]
     public string GitHubBranch { get; init; } = "main";
 
-    [Option("pull requests may take the nightly role too; for staging")]
+    [Option("lets pull requests assume the nightly role to run Plan; intended for staging")]
     public bool GitHubPlans { get; init; }
 
-    [Option("`false` when the account already has GitHub's OIDC provider")]
+    [Option("creates GitHub's OIDC provider; set to `false` if the account already has it")]
     public bool CreateGitHubProvider { get; init; } = true;
 
     [Option(
-        "[where Pulumi keeps its state](getting-to-aws.md#4-the-profile); the workflows' roles may use this "
-            + "stack's part. Empty: as `pulumi login` chose",
+        "[where Pulumi keeps its state](getting-to-aws.md#4-the-profile); the workflows' roles get access to this "
+            + "stack's state. Defaults to the backend chosen by `pulumi login`",
         Example = "s3://state/search")]
     public string StateBackend { get; init; } = "";
 
     [Option(
-        "what encrypts the state's secrets; the workflows' roles may use the key. Empty: Pulumi's default",
+        "the provider that encrypts secrets in Pulumi's state; the workflows' roles get access to its key. Empty means Pulumi's default",
         Example = "awskms://alias/state")]
     public string SecretsProvider { get; init; } = "";
 }

@@ -6,8 +6,7 @@ using static Quorum.Infra.Config.InfraConfigValidator;
 namespace Quorum.Infra;
 
 /// <summary>
-/// Holds the whole configuration of the infrastructure. It is made from the keys of <c>Pulumi.&lt;stack&gt;.yaml</c> or
-/// from the pipeline's settings.
+/// The complete configuration of the infrastructure, read from <c>Pulumi.&lt;stack&gt;.yaml</c> or from the pipeline's settings.
 /// </summary>
 public sealed partial record InfraConfig
 {
@@ -30,7 +29,7 @@ public sealed partial record InfraConfig
 
     internal KeptSlots Kept => Config.KeptSlots.Read(KeptSlots) ?? throw new InfraConfigException(Validate());
 
-    /// <summary><see cref="AmiId"/> is for slots with the processor architecture of this type.</summary>
+    /// <summary>The instance type whose processor architecture <see cref="AmiId"/> applies to.</summary>
     internal string AmiInstanceType =>
         Slots.FirstOrDefault(slot => NodeRole.IsInTier(slot.Roles, NodeRole.Content))?.InstanceType ?? InstanceType;
 
@@ -41,8 +40,8 @@ public sealed partial record InfraConfig
     public string ParameterPath => $"/quorum/{ClusterName}";
 
     /// <summary>
-    /// This path is outside <see cref="ParameterPath"/>, so that a reader of the slots' secrets cannot issue
-    /// certificates.
+    /// The SSM path of the CA's key. It is outside <see cref="ParameterPath"/>, so that a role that can read the slots' secrets cannot
+    /// issue certificates.
     /// </summary>
     public string CaPath => $"/quorum-ca/{ClusterName}";
 
@@ -52,16 +51,18 @@ public sealed partial record InfraConfig
 
     internal SnapshotPlan Snapshots => SnapshotPlan.Of(this);
 
-    /// <summary>IAM names are global to the account, so they carry the region.</summary>
+    /// <summary>Returns a role's IAM name. The name includes the region, because IAM names are global to the account.</summary>
     public string RoleName(string role) => $"{ClusterName}-{Region}-{role}";
 
-    /// <summary>The ARN of the account's own boundary, or null when none is given.</summary>
+    /// <summary>The ARN of a permissions boundary that the team supplies, or null if there is none.</summary>
     internal string? GivenBoundary => PermissionsBoundary is "own" or "off" ? null : PermissionsBoundary;
 
-    /// <summary>The ARN of a key that exists without this stack, or null when none is given.</summary>
+    /// <summary>The ARN of an existing KMS key that the team supplies, or null if there is none.</summary>
     internal string? GivenKey => KmsKey is "own" or "aws" ? null : KmsKey;
 
-    /// <summary>Auto Scaling starts instances with this role, so it must be able to use their root volumes' key.</summary>
+    /// <summary>
+    /// The ARN of Auto Scaling's service-linked role. It launches the instances, so it needs access to the root volumes' KMS key.
+    /// </summary>
     internal string AutoScalingRole =>
         $"arn:aws:iam::{AccountId}:role/aws-service-role/autoscaling.amazonaws.com/AWSServiceRoleForAutoScaling";
 
@@ -72,7 +73,7 @@ public sealed partial record InfraConfig
     public string Arn(string service, string rest) => $"arn:aws:{service}:{Region}:{AccountId}:{rest}";
 
     /// <summary>
-    /// Returns all values as text, in the order of the keys, for the engine's configuration and the graph.
+    /// Returns all keys and values as text, in declaration order, for Pulumi's configuration and the exported graph.
     /// </summary>
     public IReadOnlyList<KeyValuePair<string, string>> ToKeys() =>
         [.. InfraConfigKeys.All.Select(key => KeyValuePair.Create(key.Name, key.Get(this)))];
@@ -112,7 +113,7 @@ public sealed partial record InfraConfig
 
     internal int ThroughputFor(int iops) => Math.Min(VolumeThroughput, iops / IopsPerThroughput);
 
-    /// <summary>Returns the types that a slot of this type may get in its place.</summary>
+    /// <summary>Returns the fallback instance types that can replace the given type.</summary>
     internal IReadOnlyList<string> FallbacksOf(string instanceType) =>
         [.. FallbackInstanceTypes.Distinct().Where(other => InstanceTypes.CanStandIn(other, instanceType))];
 
@@ -123,7 +124,7 @@ public sealed partial record InfraConfig
 }
 
 /// <param name="Key">The configuration key without its namespace, e.g. <c>vpcCidr</c>.</param>
-/// <param name="Right">Says what would be right, with an example.</param>
+/// <param name="Right">A description of a valid value, with an example.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ConfigProblem(string Key, string Value, string Right)
 {

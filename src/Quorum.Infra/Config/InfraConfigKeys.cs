@@ -24,7 +24,7 @@ public sealed class InfraConfigKey(PropertyInfo property)
 
     internal OptionAttribute Option { get; } = property.GetCustomAttribute<OptionAttribute>()!;
 
-    /// <summary>Says what the key's text must look like.</summary>
+    /// <summary>A description of the format that the key's value must have.</summary>
     public string Right
     {
         get

@@ -5,16 +5,16 @@ internal static partial class InfraConfigValidator
 {
     internal const string HostName = @"^(?=.{1,253}\z)((?!-)[a-z0-9-]{1,63}(?<!-)\.)+[a-z][a-z0-9-]{0,62}(?<!-)\z";
 
-    /// <summary>A security group takes 60 inbound rules, and the group of the clients has one.</summary>
+    /// <summary>A security group allows 60 inbound rules, and one rule is already used for the clients' security group.</summary>
     private const int MaxKibanaBlocks = 59;
 
     private static IEnumerable<Rule> KibanaAddress(InfraConfig config)
     {
-        const string needsKibana = "nothing, or with it \"Kibana\": true";
+        const string needsKibana = "no value, unless you also set \"Kibana\": true";
         var host = config.KibanaHost;
         yield return new(host == "" || config.Kibana, "kibanaHost", host, needsKibana);
 
-        // Somebody may paste the certificate itself, with its key.
+        // Hide a PEM value, because a user may paste the certificate and its private key by mistake.
         var certificate = config.KibanaCertificate;
         var shown = certificate.Contains("-----", StringComparison.Ordinal) ? "(secret)" : certificate;
         var certificates = config.Arn("acm", "certificate/");
@@ -22,7 +22,7 @@ internal static partial class InfraConfigValidator
             IsEmptyOrBelow(certificate, certificates, "[0-9a-f-]{36}"),
             "kibanaCertificate", shown,
             $"the ARN of a certificate in the cluster's account and region: {certificates}ID");
-        yield return new(certificate == "" || host != "", "kibanaHost", host, "the name that kibanaCertificate is for");
+        yield return new(certificate == "" || host != "", "kibanaHost", host, "the host name that kibanaCertificate was issued for");
 
         var blocks = config.KibanaCidrs;
         var arePrivate = blocks.All(cidr => Block(cidr) is { } block && IsPrivate(block));
@@ -33,12 +33,12 @@ internal static partial class InfraConfigValidator
         yield return new(
             blocks.Count == 0 || certificate != "",
             "kibanaCidrs", string.Join(',', blocks),
-            "nothing, or with it kibanaCertificate");
+            "no value, unless you also set kibanaCertificate");
 
         yield return new(
             config.KibanaTimeout == InfraConfig.AlbIdleSeconds || certificate != "",
             "kibanaTimeout", $"{config.KibanaTimeout}",
-            "nothing, or with it kibanaCertificate; a balancer of your own has its own time-out");
+            "no value, unless you also set kibanaCertificate; if you use your own load balancer, set the timeout there");
 
         var group = config.KibanaTargetGroup;
         var groups = config.Arn("elasticloadbalancing", "targetgroup/");

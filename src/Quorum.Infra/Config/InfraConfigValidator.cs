@@ -17,7 +17,9 @@ internal static partial class InfraConfigValidator
     // These are positions in an ARN, which has the form arn:aws:service:region:account:…
     private const int ArnRegion = 3, ArnAccount = 4;
 
-    /// <summary>The permissions boundary names each source, and IAM limits a boundary to 6144 characters.</summary>
+    /// <summary>
+    /// Restore sources are limited, because the permissions boundary lists each one and IAM limits it to 6144 characters.
+    /// </summary>
     private const int MaxRestoreSources = 2, MaxSourceBesideBackup = 128;
 
     private const string BucketOrFolder = @"^(?!.{256})[a-z0-9][a-z0-9.-]{1,61}[a-z0-9](/[A-Za-z0-9_.=-]+)*/?\z";
@@ -34,7 +36,8 @@ internal static partial class InfraConfigValidator
     private static readonly IPNetwork[] Private =
         [IPNetwork.Parse("10.0.0.0/8"), IPNetwork.Parse("172.16.0.0/12"), IPNetwork.Parse("192.168.0.0/16")];
 
-    // AWS refuses a security group, load balancer or bucket with such a prefix, but only in the middle of an apply.
+    // Name prefixes that AWS reserves for security groups, load balancers or buckets. AWS would reject them only midway through a
+    // deployment.
     private static readonly string[] KeptByAws = ["sg-", "internal-", "sthree-", "amzn-s3-demo-"];
 
     private static readonly Func<InfraConfig, IEnumerable<Rule>>[] RulesInOrder =
@@ -70,13 +73,13 @@ internal static partial class InfraConfigValidator
         .Concat(BootScript.Problems(config))
         .Concat(NodeGroupRules.Problems(config));
 
-    /// <returns>What to write instead, or null when Elasticsearch can run on the type.</returns>
+    /// <returns>A description of a suitable instance type, or null if Elasticsearch can run on the given type.</returns>
     public static string? WhyNoNodeType(string type) => InstanceTypes.Find(type) switch
     {
         null => InstanceTypes.Instead(type),
         { MemoryMiB: < MinMemoryMiB } shape =>
-            $"a type with at least {MinMemoryMiB} MiB of memory (it has {shape.MemoryMiB}): "
-            + "half is Elasticsearch's heap, the rest its file cache, e.g. t3.medium",
+            $"a type with at least {MinMemoryMiB} MiB of memory, e.g. t3.medium (this type has {shape.MemoryMiB} MiB): "
+            + "Elasticsearch needs half for its heap and the rest for the file cache",
         _ => null,
     };
 
@@ -90,8 +93,8 @@ internal static partial class InfraConfigValidator
         yield return new(
             !KeptByAws.Any(start => name.StartsWith(start, StringComparison.Ordinal)),
             "clusterName", name,
-            $"another beginning than {string.Join(", ", KeptByAws)}: AWS keeps them, "
-                + "and security groups, load balancer and bucket are named after the cluster, e.g. quorum-staging");
+            $"a name that does not begin with {string.Join(", ", KeptByAws)}, e.g. quorum-staging: AWS reserves these prefixes, "
+                + "and the security groups, load balancer and bucket are named after the cluster");
     }
 
     private static IEnumerable<Rule> RegionAndAccount(InfraConfig config)
@@ -103,8 +106,8 @@ internal static partial class InfraConfigValidator
         yield return new(
             !Is(config.Region, "^(cn|us-gov|us-iso[a-z]?|eu-iso[a-z]?)-"),
             "region", config.Region,
-            "a region of the partition aws, e.g. eu-central-1: "
-                + "the policies' ARNs begin with arn:aws:, which IAM refuses in China, GovCloud "
+            "a region in the standard aws partition, e.g. eu-central-1: "
+                + "Quorum's policies use ARNs that begin with arn:aws:, which IAM refuses in China, GovCloud "
                 + "and the isolated regions");
         yield return new(
             Is(config.AccountId, @"^[0-9]{12}\z"),
@@ -122,7 +125,7 @@ internal static partial class InfraConfigValidator
         yield return new(
             !config.Kibana || config.KibanaRepositoryName.Length <= 256,
             "repositoryName", config.RepositoryName,
-            "a shorter one: Kibana's repository has /kibana added, and ECR takes 256 characters");
+            "a shorter name: Quorum appends /kibana for Kibana's repository, and ECR allows at most 256 characters");
     }
 
     private static IEnumerable<Rule> Slots(InfraConfig config)
@@ -130,14 +133,14 @@ internal static partial class InfraConfigValidator
         yield return new(
             KeptSlots.Read(config.KeptSlots) is not null,
             "keptSlots", "(unreadable)",
-            "what ./build.sh ProvisionInfra writes");
+            "the value that is written by ./build.sh ProvisionInfra");
     }
 
     private static IEnumerable<Rule> HttpsCertificate(InfraConfig config)
     {
         var https = config.HttpsCertificate;
 
-        // Somebody may paste the certificate itself, with its key.
+        // Hide a PEM value, because a user may paste the certificate and its private key by mistake.
         var shown = https.Contains("-----", StringComparison.Ordinal) ? "(secret)" : https;
         yield return new(
             https == "" || Is(https, @"^/[A-Za-z0-9_./-]{0,126}[A-Za-z0-9_.-]\z"),
@@ -147,7 +150,7 @@ internal static partial class InfraConfigValidator
         yield return new(
             !Is(https, "^/quorum/[^/]+/(keystore|logins|roll|tls|users)/"),
             "httpsCertificate", https,
-            $"a parameter outside the pipeline's own folders, e.g. {config.ParameterPath}/https");
+            $"a parameter outside the SSM paths that Quorum manages, e.g. {config.ParameterPath}/https");
     }
 
     private static IEnumerable<Rule> KmsKey(InfraConfig config)
@@ -155,11 +158,11 @@ internal static partial class InfraConfigValidator
         var key = config.KmsKey;
         var isArn = Is(key, KeyArn);
 
-        // AWS refuses a key, topic or policy of another region or account only in the middle of an apply.
+        // Check early. AWS would reject a key, topic or policy from another region or account only midway through a deployment.
         yield return new(
             !isArn || PartOf(key, ArnRegion) == config.Region,
             "kmsKey", key,
-            $"a key of {config.Region}, where the volumes are");
+            $"a key in {config.Region}, where the volumes are");
     }
 
     private static IEnumerable<Rule> RestoreSources(InfraConfig config)
@@ -182,15 +185,16 @@ internal static partial class InfraConfigValidator
         yield return new(
             bucket.Name != config.SnapshotBucket,
             "backupBucket", config.BackupBucket,
-            "another bucket than the cluster's own, in another region or account");
+            "a bucket in another region or account, not the cluster's own snapshot bucket");
         yield return new(
             !Is(config.BackupKey, KeyArn) || PartOf(config.BackupKey, ArnRegion) == bucket.Region,
             "backupKey", config.BackupKey,
-            $"a key of {bucket.Region}, where the bucket is");
+            $"a key in {bucket.Region}, where the bucket is");
         yield return new(
             config.RestoreFrom is [] or [{ Length: <= MaxSourceBesideBackup }] && config.RestoreKeys.Count <= 1,
             "restoreFrom", string.Join(',', config.RestoreFrom),
-            $"one source of up to {MaxSourceBesideBackup} characters and one key, because backupBucket takes the room of the second");
+            $"at most one source (up to {MaxSourceBesideBackup} characters) and one key in restoreKeys, "
+                + "because backupBucket uses the remaining space in the IAM permissions boundary");
     }
 
     private static IEnumerable<Rule> AlarmTopic(InfraConfig config)
@@ -200,7 +204,7 @@ internal static partial class InfraConfigValidator
         yield return new(
             !isArn || PartOf(topic, ArnRegion) == config.Region,
             "alarmTopicArn", topic,
-            $"a topic of {config.Region}, where the alarms are");
+            $"a topic in {config.Region}, where the alarms are");
     }
 
     private static IEnumerable<Rule> AlarmEmails(InfraConfig config)
@@ -216,7 +220,7 @@ internal static partial class InfraConfigValidator
         yield return new(
             !isArn || PartOf(boundary, ArnAccount) == "aws" || PartOf(boundary, ArnAccount) == config.AccountId,
             "permissionsBoundary", boundary,
-            $"a policy of the account {config.AccountId}, or one of AWS's own");
+            $"a policy in account {config.AccountId}, or an AWS-managed policy");
     }
 
     private static IEnumerable<Rule> GitHub(InfraConfig config)
@@ -245,13 +249,13 @@ internal static partial class InfraConfigValidator
         yield return new(
             iops is <= MinIops or > MaxIops || iops <= mostIops,
             "volumeIops", $"{iops}",
-            $"at most {IopsPerGiB} for each GiB of volumeSize: {mostIops}");
+            $"at most {mostIops}, which is {IopsPerGiB} for each GiB of volumeSize");
 
         var throughput = config.VolumeThroughput;
         yield return new(
             throughput is < MinThroughput or > MaxThroughput || throughput * IopsPerThroughput <= iops,
             "volumeThroughput", $"{throughput}",
-            $"at most a quarter of volumeIops: {iops / IopsPerThroughput}");
+            $"at most {iops / IopsPerThroughput}, which is a quarter of volumeIops");
     }
 
     private static IEnumerable<Rule> Instances(InfraConfig config)
@@ -266,7 +270,7 @@ internal static partial class InfraConfigValidator
             yield return new(
                 data is null || master is null || data.Arm == master.Arm,
                 "masterInstanceType", config.MasterInstanceType,
-                $"a type with the processor architecture of {config.InstanceType}; only NodeGroups can mix them");
+                $"a type with the processor architecture of {config.InstanceType}; to mix architectures, use NodeGroups");
         }
 
         foreach (var type in config.FallbackInstanceTypes)
@@ -274,7 +278,8 @@ internal static partial class InfraConfigValidator
             yield return new(
                 config.Slots.Any(slot => slot.InstanceType == type || InstanceTypes.CanStandIn(type, slot.InstanceType)),
                 "fallbackInstanceTypes", type,
-                WhyNoNodeType(type) ?? "a type with a slot's processor architecture and at least its memory; a t type only for a t type");
+                WhyNoNodeType(type) ?? "a type that can replace a slot's type: the same processor architecture, at least as much memory, "
+                    + "and burstable (t family) only if the slot's type is burstable");
         }
 
         yield return new(
@@ -289,8 +294,8 @@ internal static partial class InfraConfigValidator
         yield return new(
             letters.Count == ZoneCount && AreDistinct(letters) && letters.All(letter => letter is [>= 'a' and <= 'z']),
             "zoneLetters", string.Join(',', letters),
-            $"{ZoneCount} different letters, e.g. a,b,c: "
-                + "one master-eligible node in each of three zones survives the loss of one");
+            $"{ZoneCount} different letters, e.g. [\"a\", \"b\", \"c\"]: "
+                + "the cluster needs a master-eligible node in each of three zones to survive the loss of a zone");
         yield return new(
             Block(config.VpcCidr) is { PrefixLength: >= WidestVpc and <= NarrowestVpc } vpc && IsPrivate(vpc),
             "vpcCidr", config.VpcCidr,
@@ -304,10 +309,10 @@ internal static partial class InfraConfigValidator
         yield return new(
             AreDistinct(config.ClientCidrs) && arePrivate,
             "clientCidrs", clients,
-            "different private IPv4 blocks with no host bits set, e.g. 10.7.0.0/16,10.8.0.0/16; or nothing");
+            "different private IPv4 blocks with no host bits set, e.g. [\"10.7.0.0/16\", \"10.8.0.0/16\"]; or nothing");
 
         var principals = string.Join(',', config.EndpointPrincipals);
-        const string needsBalancer = "nothing, or with it loadBalancer=true";
+        const string needsBalancer = "no value, unless you also set \"loadBalancer\": true in InfraOptions";
         yield return new(clients == "" || config.LoadBalancer, "clientCidrs", clients, needsBalancer);
         yield return new(principals == "" || config.LoadBalancer, "endpointPrincipals", principals, needsBalancer);
     }
@@ -315,7 +320,7 @@ internal static partial class InfraConfigValidator
     private static IEnumerable<Rule> ExistingVpc(InfraConfig config)
     {
         var subnets = config.SubnetIds;
-        yield return new(config.VpcId != "" || subnets.Count == 0, "vpcId", config.VpcId, "the VPC of subnetIds");
+        yield return new(config.VpcId != "" || subnets.Count == 0, "vpcId", config.VpcId, "the id of the VPC that contains subnetIds");
 
         var makesOwnVpc = config.VpcId == "" && subnets.Count == 0;
         var hasSubnetPerZone = subnets.Count == config.ZoneLetters.Count
@@ -324,8 +329,8 @@ internal static partial class InfraConfigValidator
         yield return new(
             makesOwnVpc || hasSubnetPerZone,
             "subnetIds", string.Join(',', subnets),
-            "with vpcId, the id of one private subnet for each of zoneLetters, in that order, e.g. "
-                + "subnet-0123456789abcdef0,subnet-…,subnet-…; else nothing");
+            "the id of one private subnet for each of zoneLetters, in that order, e.g. "
+                + "[\"subnet-0123456789abcdef0\", \"subnet-…\", \"subnet-…\"]; set subnetIds only together with vpcId");
     }
 
     private static IEnumerable<Rule> BastionSsh(InfraConfig config)
@@ -342,7 +347,7 @@ internal static partial class InfraConfigValidator
             ssh is not { PrefixLength: < WidestSsh },
             "bastionSshCidr", config.BastionSshCidr,
             $"a block of /{WidestSsh} or smaller: SSH is never opened to the world");
-        yield return new(config.Bastion, "bastionSshCidr", config.BastionSshCidr, "nothing, because bastion is false");
+        yield return new(config.Bastion, "bastionSshCidr", config.BastionSshCidr, "no value, because bastion is false");
     }
 
     private static IEnumerable<Rule> ReindexSource(InfraConfig config)
@@ -355,13 +360,13 @@ internal static partial class InfraConfigValidator
             && !host.Address.Equals(IPAddress.Any)
             && host.ToString() == source;
 
-        // Somebody may paste a URL with a login in it.
+        // Hide the value if a user has pasted a URL that contains credentials.
         var shown = source.Contains('@') ? "(secret)" : source;
         yield return new(
             isOneHost,
             "reindexFrom", shown,
-            "one IPv4 address and its port, e.g. 10.7.0.15:9200, because a security group knows no names; "
-                + "or nothing for port 443, which is always open");
+            "one IPv4 address and its port, e.g. 10.7.0.15:9200, because security group rules cannot use host names; "
+                + "port 443 is always open and does not need this option");
     }
 
     private static Rule RunsElasticsearch(string key, string type)
@@ -370,10 +375,10 @@ internal static partial class InfraConfigValidator
         return new(right is null, key, type, right ?? "");
     }
 
-    /// <summary>Returns the rules that the attributes of the keys declare.</summary>
+    /// <summary>Returns the validation rules that are declared by attributes on the configuration keys.</summary>
     private static IEnumerable<Rule> Declared(InfraConfig config) => InfraConfigKeys.All
         .Where(key => key.IsSetIn(config))
-        // A cluster without dedicated masters may keep any size for them in its profile.
+        // masterVolumeSize is not validated if the cluster has no dedicated masters.
         .Where(key => key.Property.Name != nameof(config.MasterVolumeSize) || HasMasterGroup(config))
         .SelectMany(key => Declared(config, key));
 
@@ -421,6 +426,6 @@ internal static partial class InfraConfigValidator
     private static string PartOf(string arn, int part) => arn.Split(':')[part];
 
     /// <param name="Value">The key's value, as the problem shows it.</param>
-    /// <param name="Right">Says what would be right. It follows the word "expected".</param>
+    /// <param name="Right">A description of a valid value. It follows the word "expected" in the message.</param>
     private sealed record Rule(bool Holds, string Key, string Value, string Right);
 }

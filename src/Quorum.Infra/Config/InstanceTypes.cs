@@ -3,19 +3,18 @@ using System.ComponentModel;
 namespace Quorum.Infra;
 
 /// <summary>
-/// Holds what a plan must know about an instance type. The sizes are those that AWS publishes, so the memory includes
-/// the operating system's part.
+/// The properties of an instance type that planning needs. The memory is the total that AWS publishes, including what the operating system
+/// uses.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record InstanceShape(int VirtualCpus, int MemoryMiB, bool Arm, bool Burstable)
 {
-    /// <summary>Elasticsearch needs the other half for its buffers and the file cache.</summary>
+    /// <summary>The largest heap: half of the memory. Elasticsearch needs the other half for its buffers and the file cache.</summary>
     internal int MaxHeapMiB => MemoryMiB / 2;
 }
 
 /// <summary>
-/// Lists the supported instance types. All are on Nitro, because only there does the data volume have the device name
-/// that the slots' user data waits for.
+/// Lists the supported instance types. All are Nitro types, because the slots' user data expects the Nitro device name for the data volume.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class InstanceTypes
@@ -79,17 +78,17 @@ public static class InstanceTypes
     internal static IEnumerable<string> Names =>
         Families.Keys.Concat(["t3", "t3a", "t4g"]).SelectMany(SizesOf, (family, size) => $"{family}.{size}");
 
-    /// <summary>Says what to write instead of a type that is not in the table.</summary>
+    /// <summary>Describes the valid alternatives to an unsupported instance type.</summary>
     public static string Instead(string type)
     {
         var family = type.Split('.')[0];
         var sizes = SizesOf(family);
         return sizes.Count > 0
             ? $"a size that {family} has: {string.Join(", ", sizes)}"
-            : $"a type of {string.Join(", ", Families.Keys)}, t3, t3a or t4g, e.g. m7g.large";
+            : $"a type from the families {string.Join(", ", Families.Keys)}, t3, t3a or t4g, e.g. m7g.large";
     }
 
-    /// <summary>Returns the type's shape, or null for a type that is not in the table.</summary>
+    /// <summary>Returns an instance type's properties, or null if the type is not supported.</summary>
     public static InstanceShape? Find(string type)
     {
         if (type.Split('.') is not [var family, var size] || !SizesOf(family).Contains(size)) return null;
@@ -101,17 +100,19 @@ public static class InstanceTypes
             : new(Burstable[size].Cpus, Burstable[size].GiB * 1024, arm, Burstable: true);
     }
 
-    /// <summary>Says whether the other type runs the AMI, the launch template and the task that were made for this one.</summary>
+    /// <summary>
+    /// Returns whether another instance type can replace the given type without changes to the AMI, launch template or task.
+    /// </summary>
     internal static bool CanStandIn(string other, string type) =>
         other != type
         && (Find(other), Find(type)) is ({ } theirs, { } ours)
         && (theirs.Arm, theirs.Burstable) == (ours.Arm, ours.Burstable)
         && theirs.MemoryMiB >= ours.MemoryMiB;
 
-    /// <summary>Returns the types that could stand in for this one and have the same size.</summary>
+    /// <summary>Returns the other instance types that have the same size and could replace the given type.</summary>
     internal static IEnumerable<string> Like(string type) => Names.Where(other => other != type && Find(other) == Find(type));
 
-    /// <summary>Returns the family's next size with more memory, or null for its largest.</summary>
+    /// <summary>Returns the next instance type in the family that has more memory, or null if the given type is the largest.</summary>
     internal static string? Larger(string type)
     {
         var family = type.Split('.')[0];
@@ -120,12 +121,12 @@ public static class InstanceTypes
     }
 
     /// <summary>
-    /// Returns the MiB that the type can always exchange with EBS in a second; its network carries more. AWS publishes a baseline for
-    /// each size. This is the family's lowest one for each processor, so it is never too high.
+    /// Returns a conservative estimate of an instance type's baseline EBS bandwidth in MiB/s. The estimate uses the lowest per-vCPU
+    /// baseline that AWS publishes for the family. Network bandwidth is higher, so EBS is the limit.
     /// </summary>
     internal static int BandwidthOf(string type)
     {
-        var shape = Find(type) ?? throw new ArgumentException($"{type} is not in the table.", nameof(type));
+        var shape = Find(type) ?? throw new ArgumentException($"{type} is not a supported instance type.", nameof(type));
         var megabits = type.Split('.')[0] switch
         {
             _ when shape.Burstable => 43,

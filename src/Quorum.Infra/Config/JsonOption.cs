@@ -3,7 +3,7 @@ using System.Text.Json;
 
 namespace Quorum.Infra.Config;
 
-/// <summary>Reads and writes the value of a key that is a list or an object of texts. Empty text means no items.</summary>
+/// <summary>Reads and writes an option whose value is a JSON array or object of strings. An empty value means no items.</summary>
 internal static class JsonOption
 {
     private static readonly JsonSerializerOptions Format = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
@@ -14,10 +14,10 @@ internal static class JsonOption
         return json is "[]" or "{}" ? "" : json;
     }
 
-    /// <returns>Null when the text is no list of texts.</returns>
+    /// <returns>Null if the text is not a JSON array of strings.</returns>
     public static List<string>? ReadList(string text) => Read(text, json => json.EnumerateArray().Select(TextOf).ToList());
 
-    /// <returns>Null when the text is no object of texts, or has a key twice.</returns>
+    /// <returns>Null if the text is not a JSON object of strings, or has a duplicate key.</returns>
     public static SortedDictionary<string, string>? ReadMap(string text) => Read(text, json =>
     {
         var pairs = json.EnumerateObject().ToDictionary(pair => pair.Name, pair => TextOf(pair.Value));
@@ -40,6 +40,6 @@ internal static class JsonOption
     {
         JsonValueKind.String => value.GetString()!,
         JsonValueKind.Number or JsonValueKind.True or JsonValueKind.False => value.GetRawText(),
-        _ => throw new JsonException("The value is no text."),
+        _ => throw new JsonException("The value is not a string."),
     };
 }

@@ -3,9 +3,9 @@ using System.Text.Json.Serialization;
 
 namespace Quorum.Infra.Config;
 
-/// <summary>What the stack carries over from its last update while a cluster changes its shape.</summary>
+/// <summary>The state that the stack carries over from its last update while slots are added, changed or removed.</summary>
 /// <param name="Leaving">Slots that are no longer declared, but not empty yet.</param>
-/// <param name="Volumes">Removed slots whose volume nobody has given up yet.</param>
+/// <param name="Volumes">Removed slots whose volumes are kept until a user allows their deletion.</param>
 /// <param name="Seeds">Declared slots that may still run as masters.</param>
 /// <param name="Targets">Declared slots that stay behind the load balancer until their successors run.</param>
 /// <param name="NewProcessor">Declared slots whose launch template has an AMI for the other architecture.</param>
@@ -19,22 +19,26 @@ internal sealed record KeptSlots(
         RespectRequiredConstructorParameters = true,
     };
 
-    /// <summary>Each zone's place in the address plan, by its letter. It is null while that is its place in the list of zones.</summary>
+    /// <summary>
+    /// Each zone's index in the subnet address plan, by zone letter. Null if the indices match the order of the zone list.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public SortedDictionary<string, int>? Places { get; init; }
 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public FormerZone? FormerZone { get; init; }
 
-    /// <summary>The ids of undeclared subnets that the load balancer has not left yet.</summary>
+    /// <summary>The IDs of subnets that are no longer declared but that the load balancer still uses.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string[]? BalancerSubnets { get; init; }
 
-    /// <summary>The volumes that EBS refuses to change now, by their slots.</summary>
+    /// <summary>The volumes that EBS currently refuses to modify, by slot name.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Dictionary<string, HeldVolume>? Held { get; init; }
 
-    /// <summary>The slots whose group launches Spot instances and has an instance. Only a roll may change their purchase option.</summary>
+    /// <summary>
+    /// The slots whose Auto Scaling group uses Spot and currently has an instance. Only a roll may change their purchase option.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string[]? OnSpot { get; init; }
 
@@ -42,7 +46,7 @@ internal sealed record KeptSlots(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Dictionary<string, string[]>? TeamTargets { get; init; }
 
-    /// <returns>Null when <see cref="ToText"/> did not write the text.</returns>
+    /// <returns>Null if the text is not in the format that <see cref="ToText"/> writes.</returns>
     public static KeptSlots? Read(string text)
     {
         try
@@ -60,10 +64,16 @@ internal sealed record KeptSlots(
             ? ""
             : JsonSerializer.Serialize(this, Format);
 
-    /// <summary>A removed slot of the former zone keeps an empty group, because AWS may be unable to delete anything there.</summary>
+    /// <summary>
+    /// Returns whether a slot has an Auto Scaling group. A removed slot in a zone that the cluster is leaving keeps an empty group, because
+    /// AWS may be unable to delete resources in that zone.
+    /// </summary>
     public bool HasGroup(SlotSpec slot) => slot.State != SlotState.Removed || IsInTheFormerZone(slot);
 
-    /// <summary>A volume that no output describes has no instance type, and never had a group in this stack.</summary>
+    /// <summary>
+    /// Returns whether a slot is in the zone that the cluster is leaving. Excludes entries without an instance type: those are volumes that
+    /// are missing from the stack outputs and never had an Auto Scaling group in this stack.
+    /// </summary>
     public bool IsInTheFormerZone(SlotSpec slot) =>
         FormerZone is { } former && slot.Zone.EndsWith(former.Letter, StringComparison.Ordinal) && slot.InstanceType.Length > 0;
 
@@ -88,7 +98,9 @@ internal sealed record KeptSlots(
         : slot;
 }
 
-/// <summary>A zone that is no longer declared. Its part of the network stays while a slot, a volume or the balancer is there.</summary>
+/// <summary>
+/// A zone that is no longer declared. Its subnets are kept while a slot, a volume or the load balancer still uses the zone.
+/// </summary>
 internal sealed record FormerZone(string Letter, bool HasNat);
 
 internal sealed record HeldVolume(int Size, int Iops, int Throughput);

@@ -6,12 +6,12 @@ using static Quorum.Infra.Config.InfraConfigValidator;
 namespace Quorum.Infra.Config;
 
 /// <summary>
-/// Declares slots of one kind. A property that is null takes its value from the short form. Each settable property is a
-/// key, and the reader and the JSON schema both use its type and range.
+/// A group of identically configured slots. A null property defaults to the cluster-wide setting. Each settable property is a JSON key,
+/// whose type and range are used by both the parser and the JSON schema.
 /// </summary>
 internal sealed record NodeGroup
 {
-    /// <summary>The two groups of the short form. Their slots have no group in their names.</summary>
+    /// <summary>The two default groups, used when NodeGroups is not set. Their slot names omit the group name.</summary>
     public const string Data = "data", Master = "master";
 
     public const int MaxSlots = 120;
@@ -28,7 +28,7 @@ internal sealed record NodeGroup
     public IReadOnlyList<string>? Roles { get; init; }
     [Range(1, MaxSlots / ZoneCount)] public int? PerZone { get; init; }
 
-    /// <summary>The number of slots in all zones together. The first zones get the remainder.</summary>
+    /// <summary>The total number of slots in all zones. If it does not divide evenly, the first zones get one slot more.</summary>
     [Range(1, MaxSlots)] public int? Count { get; init; }
     public string? InstanceType { get; init; }
     [Range(MinVolume, MaxVolume)] public int? VolumeSize { get; init; }
@@ -43,7 +43,7 @@ internal sealed record NodeGroup
     private IReadOnlyList<string>? FixedRoles => Roles ?? (Name == Master ? [NodeRole.Master] : null);
 
     /// <summary>
-    /// Returns the slots of the groups. No slot depends on how many there are, so adding one changes no other.
+    /// Returns the slots of all groups. A slot's definition does not depend on the slot count, so adding a slot changes no other slot.
     /// </summary>
     public static IReadOnlyList<SlotSpec> SlotsOf(IReadOnlyList<NodeGroup> groups, InfraConfig config)
     {
@@ -71,7 +71,7 @@ internal sealed record NodeGroup
         if (PerZone is { } perZone) return perZone;
         if (Name == Master) return 1;
 
-        // The validator also asks for the slots when SlotsPerZone is out of range.
+        // Clamp the value, because the validator lists the slots even when SlotsPerZone is out of range.
         return Math.Clamp(config.SlotsPerZone, 0, MaxSlots);
     }
 

@@ -7,7 +7,7 @@ using System.Text.RegularExpressions;
 namespace Quorum.Infra.Config;
 
 /// <summary>
-/// Reads the JSON of <see cref="InfraConfig.NodeGroups"/>. A wrong value is noted and left out, and reading goes on.
+/// Parses the JSON of <see cref="InfraConfig.NodeGroups"/>. Records and skips each invalid value, and continues parsing.
 /// </summary>
 internal sealed class NodeGroupReader
 {
@@ -35,7 +35,7 @@ internal sealed class NodeGroupReader
             foreach (var group in Members(json.RootElement, "")) ReadGroup(group.Name, group.Value);
             IsReadable = true;
         }
-        // JSON that is not an object, and half of a surrogate pair, cause the other two exceptions.
+        // JSON that is not an object, or that contains an unpaired surrogate, throws InvalidOperationException or ArgumentException.
         catch (Exception error) when (error is JsonException or InvalidOperationException or ArgumentException)
         {
             Refuse(
@@ -127,7 +127,7 @@ internal sealed class NodeGroupReader
 
     private object? Number(string given, string text, RangeAttribute range)
     {
-        // In JSON, 300.0 is 300.
+        // Accept 300.0 as 300, because JSON treats them as the same number.
         var isWhole = int.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var number);
         if (isWhole && range.IsValid(number)) return number;
 
@@ -158,11 +158,11 @@ internal sealed class NodeGroupReader
             var kind = member.Value.ValueKind;
             var value = kind == JsonValueKind.String ? member.Value.GetString()! : member.Value.GetRawText();
 
-            // Elasticsearch takes only such names from the environment.
+            // Elasticsearch reads a setting from an environment variable only if its name has this form.
             if (!Is(name, "[a-z][a-z0-9_]{0,63}"))
                 Refuse($"{path}.{name}", "expected a name of up to 64 lower-case letters, digits and _");
             else if (name == "zone")
-                Refuse($"{path}.{name}", "expected another name: zone is always the slot's availability zone");
+                Refuse($"{path}.{name}", "expected another name: the attribute zone is reserved for the slot's availability zone");
             else if (kind == JsonValueKind.Null || !Is(value, "[A-Za-z0-9_.:/-]{1,128}"))
                 Refuse($"{path}.{name}={value}", "expected 1 to 128 letters, digits and _ . : / -");
             else
@@ -181,7 +181,7 @@ internal sealed class NodeGroupReader
         }
     }
 
-    /// <returns>Always null, which stands for the refused value.</returns>
+    /// <returns>Always null, which the caller uses instead of the invalid value.</returns>
     private object? Refuse(string given, string right)
     {
         var line = given.ReplaceLineEndings(" ");

@@ -2,13 +2,13 @@ using static Quorum.Infra.Config.InfraConfigValidator;
 
 namespace Quorum.Infra.Config;
 
-/// <summary>Checks that the declared groups make a cluster that works and survives the loss of a zone.</summary>
+/// <summary>Checks that the declared groups form a working cluster that survives the loss of a zone.</summary>
 internal static class NodeGroupRules
 {
     private const int MinHeapMiB = 256;
 
     /// <summary>
-    /// While masters change, the old and the new ones must fit into the 4 KB of the seed hosts' parameter.
+    /// The maximum number of masters. While masters are replaced, both old and new host names must fit into the 4 KB seed-hosts parameter.
     /// </summary>
     private const int MaxMasters = 21;
 
@@ -39,7 +39,7 @@ internal static class NodeGroupRules
         {
             yield return Problem(
                 $"{slot.Group}.VolumeIops={slot.VolumeIops}",
-                $"expected at most {IopsPerGiB} for each GiB of VolumeSize: {mostIops}");
+                $"expected at most {mostIops}, which is {IopsPerGiB} for each GiB of VolumeSize");
         }
 
         var mostThroughput = slot.VolumeIops / IopsPerThroughput;
@@ -47,7 +47,7 @@ internal static class NodeGroupRules
         {
             yield return Problem(
                 $"{slot.Group}.VolumeThroughput={slot.VolumeThroughput}",
-                $"expected at most a quarter of VolumeIops: {mostThroughput}");
+                $"expected at most {mostThroughput}, which is a quarter of VolumeIops");
         }
 
         var shape = InstanceTypes.Find(slot.InstanceType);
@@ -55,7 +55,7 @@ internal static class NodeGroupRules
         {
             yield return Problem(
                 $"{slot.Group}.Heap={slot.HeapMiB}m",
-                $"expected {MinHeapMiB}m to {shape.MaxHeapMiB}m, half the memory of {slot.InstanceType}");
+                $"expected {MinHeapMiB}m to {shape.MaxHeapMiB}m; the maximum is half the memory of {slot.InstanceType}");
         }
     }
 
@@ -75,12 +75,12 @@ internal static class NodeGroupRules
         {
             yield return Problem(
                 $"{crowded.Value} of {masters.Count} masters in {crowded.Key}",
-                "expected fewer than half, to survive the zone's loss");
+                "expected fewer than half of the masters in any zone, so that the cluster survives the loss of that zone");
         }
         else if (Zones(electable) < 2)
         {
             yield return Problem(
-                "too many voting_only masters", "two zones need a master without voting_only, which can be elected");
+                "too many voting_only masters", "at least two zones need an electable master, which is one without the role voting_only");
         }
     }
 
@@ -90,7 +90,7 @@ internal static class NodeGroupRules
 
         yield return Problem(
             $"{masters.Count} masters",
-            $"expected at most {MaxMasters}; give the role master to a small group of its own");
+            $"expected at most {MaxMasters}; give the role master only to a small, dedicated group");
     }
 
     private static IEnumerable<ConfigProblem> Tiers(IReadOnlyList<SlotSpec> slots)
@@ -103,13 +103,13 @@ internal static class NodeGroupRules
             {
                 var what = tier == NodeRole.Hot ? "data streams" : "indices";
                 yield return Problem(
-                    $"no slot for {tier}", $"new {what} would have no room; give a group the role {tier} or data");
+                    $"no slot for {tier}", $"new {what} could not be allocated; give a group the role {tier} or data");
             }
             else if (Zones(members) == 1)
             {
                 yield return Problem(
                     $"{tier} in one zone only",
-                    $"replicas would have no room; give {members[0].Group} at least 2 slots");
+                    $"replicas could not be allocated; give the group {members[0].Group} at least 2 slots");
             }
         }
     }
@@ -130,7 +130,8 @@ internal static class NodeGroupRules
         if (config.DedicatedMasters && slots.All(slot => slot.Group != NodeGroup.Master))
         {
             yield return Problem(
-                "no group named master", "dedicatedMasters=true asks for one; add the group, or remove that option");
+                "no group named master",
+                "\"dedicatedMasters\": true in InfraOptions requires this group; add the group, or remove that option");
         }
     }
 

@@ -1,6 +1,6 @@
 namespace Quorum.Infra.Config;
 
-/// <summary>Elasticsearch's node roles. An empty list stands for its default roles.</summary>
+/// <summary>Elasticsearch's node roles. An empty list means the default roles.</summary>
 internal static class NodeRole
 {
     public const string Master = "master", VotingOnly = "voting_only", Data = "data", Ingest = "ingest";

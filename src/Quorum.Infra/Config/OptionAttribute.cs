@@ -3,39 +3,41 @@ using System.Diagnostics.CodeAnalysis;
 namespace Quorum.Infra.Config;
 
 /// <summary>
-/// Declares a property of <see cref="InfraConfig"/> as a key. The parser, the validator, the JSON schema, the table in
-/// docs/profile.md and the laws of the tests all read this declaration.
+/// Declares a property of <see cref="InfraConfig"/> as a configuration key. The parser, the validator, the JSON schema, the table in
+/// docs/profile.md and the property tests all read this declaration.
 /// </summary>
-/// <param name="meaning">The key's cell in the manual, in Markdown.</param>
+/// <param name="meaning">The key's description for the manual and the JSON schema, in Markdown.</param>
 [AttributeUsage(AttributeTargets.Property)]
 internal sealed class OptionAttribute(string meaning) : Attribute
 {
     public string Meaning { get; } = meaning;
 
-    /// <summary>A value other than the default, for the account 123456789012 in eu-central-1.</summary>
+    /// <summary>An example value that differs from the default and is valid for account 123456789012 in eu-central-1.</summary>
     public string? Example { get; init; }
 
-    /// <summary>Another key, without which this one has no effect.</summary>
+    /// <summary>Another key that must be set for this key to have an effect.</summary>
     public string? Needs { get; init; }
 
     /// <summary>
-    /// Matches the plus signs that separate the items of a list. Only a list whose items may have one needs it.
+    /// A regular expression for the plus signs that separate list items. Needed only if an item can itself contain a plus sign.
     /// </summary>
     [StringSyntax(StringSyntaxAttribute.Regex)]
     public string? SeparatingPlus { get; init; }
 
-    /// <summary>The value is a list or an object in JSON, because its texts may have spaces and separators.</summary>
+    /// <summary>Whether the value is written as a JSON array or object, because its strings may contain spaces and separators.</summary>
     public bool IsJson { get; init; }
 
-    /// <summary>People cannot set the key, because the pipeline writes it.</summary>
+    /// <summary>Whether the pipeline writes this key. Users cannot set such a key.</summary>
     public bool ByPipeline { get; init; }
 
-    /// <summary>The graph names the key only when it is set, so that the graphs of other clusters stay the same.</summary>
+    /// <summary>
+    /// Whether the exported graph omits this key unless it is set. This keeps the graph unchanged for clusters that do not use the key.
+    /// </summary>
     public bool Quiet { get; init; }
 }
 
-/// <summary>Gives the form of a key's text, or of each item of its list. The default is always right.</summary>
-/// <param name="right">Says what would be right. It follows the word "expected".</param>
+/// <summary>Specifies a pattern that a key's value, or each list item, must match. The default value is always accepted.</summary>
+/// <param name="right">A description of a valid value. It follows the word "expected" in the message.</param>
 [AttributeUsage(AttributeTargets.Property)]
 internal sealed class MatchesAttribute([StringSyntax(StringSyntaxAttribute.Regex)] string pattern, string right) : Attribute
 {

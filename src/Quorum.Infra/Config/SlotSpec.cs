@@ -7,8 +7,8 @@ namespace Quorum.Infra;
 
 /// <summary>One slot as planned: one instance, one data volume, one ECS service of the same name.</summary>
 /// <param name="Name">
-/// Consists of group, zone letter and number, e.g. <c>es-hot-a1</c>. The short form has <c>es-a1</c>, and <c>es-a0</c>
-/// for a dedicated master.
+/// The slot's name, made of group, zone letter and number, e.g. <c>es-hot-a1</c>. The default groups omit the group name: <c>es-a1</c> for
+/// a data slot and <c>es-a0</c> for a dedicated master.
 /// </param>
 /// <param name="Roles">Elasticsearch node roles; empty means its default set.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
@@ -21,36 +21,36 @@ public sealed record SlotSpec(
     string InstanceType,
     int VolumeSize)
 {
-    /// <summary>The only entry in the roles of a node that has none.</summary>
+    /// <summary>The placeholder role of a coordinating-only node, which has no Elasticsearch roles.</summary>
     public const string CoordinatingOnly = "coordinating_only";
 
     /// <summary>
-    /// These IAM patterns match the names without a group, such as es-a1 and es-a10. With a star instead, the rights of
-    /// the cluster "quorum" would reach the slots of a cluster "quorum-es".
+    /// IAM patterns for slot names without a group, such as es-a1 and es-a10. They avoid the * wildcard, which would give the cluster
+    /// "quorum" permissions on the slots of a cluster named "quorum-es".
     /// </summary>
     public static readonly IReadOnlyList<string> NamePatterns = ["es-??", "es-???"];
 
-    /// <summary>The task that only makes an instance pull an image uses this instead of a slot's name.</summary>
+    /// <summary>The name that the image pre-pull task uses instead of a slot name.</summary>
     public const string ImagePull = "pull";
 
     public string Group { get; init; } = NodeGroup.Data;
 
-    /// <summary>When this is 0, the configuration decides.</summary>
+    /// <summary>The value for this slot's volume, or 0 to use the cluster-wide setting.</summary>
     public int VolumeIops { get; init; }
 
     /// <inheritdoc cref="VolumeIops"/>
     public int VolumeThroughput { get; init; }
 
-    /// <summary>When this is null, the image's JVM options or Elasticsearch decide.</summary>
+    /// <summary>The heap size in MiB. If null, the image's JVM options or Elasticsearch's default apply.</summary>
     public int? HeapMiB { get; init; }
 
     /// <summary>The <c>node.attr</c> settings besides the zone.</summary>
     public IReadOnlyDictionary<string, string> Attributes { get; init; } = ReadOnlyDictionary<string, string>.Empty;
 
-    /// <summary>Whether a starting node asks this one for the master.</summary>
+    /// <summary>Whether this slot is a seed host, which starting nodes contact to find the master.</summary>
     public bool Seed { get; init; } = MasterEligible;
 
-    /// <summary>Whether the load balancer sends clients here.</summary>
+    /// <summary>Whether the load balancer sends client traffic to this slot.</summary>
     public bool Balanced { get; init; } = NodeRole.ServesClients(Roles);
 
     public bool HoldsData => NodeRole.HoldsData(Roles);
@@ -60,8 +60,8 @@ public sealed record SlotSpec(
     internal bool HasNewProcessor { get; init; }
 
     /// <summary>
-    /// Returns the name of a slot's Auto Scaling group, launch template and task family. No cluster name has an
-    /// underscore, so one IAM pattern covers the slots of every group, and no slot of another cluster.
+    /// Returns the name of a slot's Auto Scaling group, launch template and task family. Slots of named groups use an underscore, which
+    /// cluster names cannot contain. The IAM pattern CLUSTER_* therefore matches every such group, but no other cluster.
     /// </summary>
     public static string AwsName(string cluster, string slot) => $"{cluster}{(NamesItsGroup(slot) ? '_' : '-')}{slot}";
 

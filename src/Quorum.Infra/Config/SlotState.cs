@@ -7,6 +7,6 @@ internal enum SlotState
     /// <summary>The slot is no longer declared, but it stays unchanged until it is empty.</summary>
     Leaving,
 
-    /// <summary>Only the volume is left.</summary>
+    /// <summary>The slot has been removed, and only its volume remains.</summary>
     Removed,
 }

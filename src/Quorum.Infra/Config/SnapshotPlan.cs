@@ -3,20 +3,20 @@ using System.Text.Json.Serialization;
 namespace Quorum.Infra.Config;
 
 /// <summary>
-/// The options of the snapshots, as the stack's outputs have them. Commands follow these and not the checkout, because a
-/// shorter retention deletes snapshots.
+/// The deployed snapshot options, as stored in the stack's outputs. Commands use these instead of the checkout's options, because a
+/// checkout with a shorter retention would delete snapshots.
 /// </summary>
 internal sealed record SnapshotPlan(string Interval, int Days, string BackupBucket, string BackupInterval, int BackupDays)
 {
     public const string Output = "snapshots";
 
-    /// <summary>A stack with this plan has no such output.</summary>
+    /// <summary>The default snapshot options. A stack that uses them has no "snapshots" output.</summary>
     public static SnapshotPlan Default { get; } = Of(InfraConfig.Defaults);
 
     [JsonIgnore]
     public SnapshotSchedule Own => new(Interval, Days);
 
-    /// <summary>Null without a second repository.</summary>
+    /// <summary>The backup bucket, or null if there is no second repository.</summary>
     [JsonIgnore]
     public BackupBucket? Bucket => Config.BackupBucket.Parse(BackupBucket);
 

@@ -8,7 +8,9 @@ internal sealed record SnapshotSchedule(string Interval, int Days)
 {
     public const string Nightly = "nightly";
 
-    /// <summary>Elasticsearch takes no snapshots less than 15 minutes apart. A cron schedule needs a divisor of an hour or a day.</summary>
+    /// <summary>
+    /// The allowed intervals. Elasticsearch requires at least 15 minutes, and a cron interval must divide an hour or a day evenly.
+    /// </summary>
     public const string IntervalForm = @"^(nightly|(15|20|30)m|(1|2|3|4|6|8|12)h)\z";
 
     public const string Intervals = "15m, 20m, 30m, 1h, 2h, 3h, 4h, 6h, 8h, 12h or nightly";
@@ -22,6 +24,9 @@ internal sealed record SnapshotSchedule(string Interval, int Days)
         _ => TimeSpan.FromHours(int.Parse(Interval[..^1], CultureInfo.InvariantCulture)),
     };
 
-    /// <summary>The smoke test and the alarm let one frequent snapshot fail, and the next one take an hour.</summary>
+    /// <summary>
+    /// The maximum snapshot age that the smoke test and the alarm accept. For frequent snapshots, it allows one failed snapshot plus an
+    /// hour for the next to finish.
+    /// </summary>
     public TimeSpan AllowedAge => IsNightly ? TimeSpan.FromHours(26) : (2 * Every) + TimeSpan.FromHours(1);
 }

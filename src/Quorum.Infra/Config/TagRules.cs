@@ -2,10 +2,10 @@ using System.Text.RegularExpressions;
 
 namespace Quorum.Infra.Config;
 
-/// <summary>Checks the team's tags. They go to every service, so the strictest service sets each limit.</summary>
+/// <summary>Validates the team's tags. The tags are applied in every AWS service, so the strictest service's limits apply.</summary>
 internal static partial class TagRules
 {
-    /// <summary>AWS takes 50 tags, and a resource has up to three of Quorum's.</summary>
+    /// <summary>AWS allows 50 tags per resource, and Quorum uses up to three.</summary>
     public const int MostTags = 47;
 
     private const int LongestKey = 128, LongestValue = 256;
@@ -15,19 +15,19 @@ internal static partial class TagRules
     public static IEnumerable<ConfigProblem> Problems(InfraConfig config)
     {
         if (config.Tags.Count > MostTags)
-            yield return new("tags", $"({config.Tags.Count} tags)", $"expected at most {MostTags}: AWS takes 50 with Quorum's own");
+            yield return new("tags", $"({config.Tags.Count} tags)", $"expected at most {MostTags}: AWS allows 50, including Quorum's own");
 
         var seen = new HashSet<string>(StringComparer.OrdinalIgnoreCase);
         foreach (var (key, value) in config.Tags.Take(MostTags))
         {
-            var right = seen.Add(key) ? WhatIsRight(key, value) : "each key only once: IAM does not tell upper from lower case";
+            var right = seen.Add(key) ? WhatIsRight(key, value) : "each key only once: IAM ignores the case of tag keys";
             if (right is not null) yield return new("tags", $"{key}: {value}", $"expected {right}");
         }
 
         foreach (var pattern in config.IgnoreTags)
         {
             if (KeysOf(config).FirstOrDefault(key => Covers(pattern, key)) is { } own)
-                yield return new("ignoreTags", pattern, $"expected only keys of others, and this cluster sets {own} itself");
+                yield return new("ignoreTags", pattern, $"expected only tag keys that others set, but this cluster sets {own} itself");
         }
     }
 
@@ -42,9 +42,9 @@ internal static partial class TagRules
     {
         if (key.Length is 0 or > LongestKey) return $"a key of 1 to {LongestKey} characters";
         if (value.Length > LongestValue) return $"a value of up to {LongestValue} characters";
-        if (Reserved.IsMatch(key)) return "another key: Name, quorum:… and aws:… are taken";
+        if (Reserved.IsMatch(key)) return "another key: Name, quorum:… and aws:… are reserved";
         if (value.StartsWith("aws:", StringComparison.OrdinalIgnoreCase)) return "a value that does not begin with aws:";
-        if (!Allowed.IsMatch(key + value)) return "letters, digits, spaces and _ . : / = + - @, because IAM, ECS and SSM take no others";
+        if (!Allowed.IsMatch(key + value)) return "letters, digits, spaces and _ . : / = + - @, because IAM, ECS and SSM allow no others";
         if (key != key.Trim() || value != value.Trim()) return "no space before or after the key and the value";
 
         return null;

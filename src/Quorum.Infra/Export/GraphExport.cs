@@ -38,7 +38,8 @@ public static class GraphExport
             config, stack, options => InfraProgram.DefineAsync(config, options, InfraProgram.OwnResourcesOf(InfraProgram.OfTheBuild)));
     }
 
-    /// <param name="program">Must put every resource below one component that is made with the given options.</param>
+    /// <param name="program">The Pulumi program. It must put every resource under one component that it creates with the given
+    /// options.</param>
     internal static async Task<string> ExportAsync(
         InfraConfig config,
         string stack,
@@ -48,8 +49,8 @@ public static class GraphExport
         var mocks = account ?? new MockCloud(config);
         var made = new List<MadeResource>();
 
-        // A mock learns neither parents nor options. A transformation does, and every resource below the component
-        // inherits it.
+        // Record each resource's parent and options in a transformation, because Pulumi does not pass them to mocks. Every resource under
+        // the component inherits the transformation.
         ResourceTransformationResult? Note(ResourceTransformationArgs args)
         {
             lock (made) made.Add(new(args.Resource, args.Args, args.Options));
@@ -85,7 +86,7 @@ public static class GraphExport
     }
 
     /// <summary>
-    /// Builds the URNs as the engine does: a child's type begins with its parents' types. Parents are made before their
+    /// Builds the URNs as Pulumi does: a child's type begins with its parents' types. Relies on parents being created before their
     /// children.
     /// </summary>
     private static Dictionary<Resource, string> UrnsOf(List<MadeResource> made, string stack)
@@ -137,8 +138,8 @@ public static class GraphExport
     }
 
     /// <summary>
-    /// Returns nodes for the subnets of an existing VPC. They are not resources of the stack, but readers of the graph
-    /// need them to tell what is in which zone.
+    /// Returns graph nodes for the subnets of an existing VPC. The subnets are not part of the stack, but code that reads the graph needs
+    /// them to find each resource's zone.
     /// </summary>
     private static IEnumerable<GraphNode> ExistingSubnets(
         InfraConfig config, string stack, Dictionary<Resource, string> urns)
@@ -193,9 +194,9 @@ public static class GraphExport
 
     private sealed record MadeResource(Resource Resource, ResourceArgs Args, ResourceOptions Options);
 
-    /// <param name="Parent">The URN of the component that it belongs to, or null for the outermost one.</param>
-    /// <param name="Id">Null for a component.</param>
-    /// <param name="Dependencies">The URNs of the resources that it needs.</param>
+    /// <param name="Parent">The URN of the parent component, or null for the root component.</param>
+    /// <param name="Id">The resource's mock ID, or null for a component.</param>
+    /// <param name="Dependencies">The URNs of the resources that this resource depends on.</param>
     private sealed record GraphNode(
         string Type,
         string Name,

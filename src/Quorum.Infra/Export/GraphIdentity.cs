@@ -6,8 +6,8 @@ using Pulumi;
 namespace Quorum.Infra;
 
 /// <summary>
-/// Hashes what a graph is made from: the configuration, the stack's name, and the program with its packages. The same
-/// identity means the same graph, byte for byte, so a graph that was kept need not be exported again.
+/// Hashes the inputs of a resource graph: the configuration, the stack's name, and the program with its packages. The same hash means an
+/// identical graph, so a cached graph can be reused.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class GraphIdentity
@@ -17,7 +17,7 @@ public static class GraphIdentity
     {
         var text = new StringBuilder().AppendLine(stack);
 
-        // The compiler gives a module another version id whenever it changes, also in its embedded user data.
+        // A module's version ID changes whenever its code or its embedded user data scripts change.
         IEnumerable<Type> parts = [typeof(InfraProgram), typeof(Deployment), typeof(Pulumi.Aws.Ec2.Vpc)];
         foreach (var part in parts) text.Append(part.Module.ModuleVersionId).AppendLine();
         text.Append(InfraProgram.OfTheBuild?.ManifestModule.ModuleVersionId).AppendLine();

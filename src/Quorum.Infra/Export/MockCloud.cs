@@ -6,8 +6,8 @@ using Pulumi.Testing;
 namespace Quorum.Infra.Export;
 
 /// <summary>
-/// Stands in for the provider while a graph is made. An id is the logical name plus <c>-id</c>, ARNs have the form that
-/// AWS gives them, and nothing depends on time, chance or the order of calls.
+/// Mocks the AWS provider while a graph is exported. An ID is the logical name plus <c>-id</c>, and ARNs have AWS's format. No result
+/// depends on time, randomness or the order of calls.
 /// </summary>
 internal class MockCloud(InfraConfig config) : IMocks
 {
@@ -25,7 +25,7 @@ internal class MockCloud(InfraConfig config) : IMocks
         lock (seen)
         {
             if (!seen.TryAdd((args.Type!, args.Name!), args))
-                throw new InvalidOperationException($"{args.Type} {args.Name} is there twice: its URN must be unique");
+                throw new InvalidOperationException($"{args.Type} {args.Name} is declared twice: its URN must be unique");
         }
 
         var id = IdOf(args);
@@ -44,7 +44,7 @@ internal class MockCloud(InfraConfig config) : IMocks
             State(("availabilityZone", zone), ("vpcId", config.VpcId), ("mapPublicIpOnLaunch", false)),
         "aws:ec2/getVpc:getVpc" or "aws:ec2/getSubnet:getSubnet" when config.VpcId.Length > 0 =>
             throw new NotSupportedException(
-                $"{args.Token} has no answer in a plan: only the cluster's own network is known"),
+                $"{args.Token} cannot be resolved in a plan: a plan can look up only the cluster's own VPC and subnets"),
         _ => NotLookedUp(args),
     });
 
@@ -68,7 +68,7 @@ internal class MockCloud(InfraConfig config) : IMocks
             ("cidrBlockAssociations", ImmutableArray.Create<object>(block)));
     }
 
-    /// <returns>Null when the call asks for a subnet that is not one of the cluster's.</returns>
+    /// <returns>Null if the requested subnet is not one of the cluster's subnets.</returns>
     private string? ZoneOfSubnet(MockCallArgs args)
     {
         foreach (var (index, id) in config.SubnetIds.Index())
@@ -79,7 +79,7 @@ internal class MockCloud(InfraConfig config) : IMocks
         return null;
     }
 
-    /// <summary>Answers a team's own lookup with placeholders, because only Pulumi's engine asks the account.</summary>
+    /// <summary>Returns placeholders for a lookup in the team's own code, because only a real Pulumi run queries the AWS account.</summary>
     private ImmutableDictionary<string, object> NotLookedUp(MockCallArgs args)
     {
         var placeholders = State(
@@ -89,7 +89,7 @@ internal class MockCloud(InfraConfig config) : IMocks
         return placeholders.SetItems(args.Args);
     }
 
-    /// <summary>Returns the values that AWS adds to the inputs, as far as the program reads them.</summary>
+    /// <summary>Returns the outputs that AWS would compute for a resource, limited to those that the program reads.</summary>
     private ImmutableDictionary<string, object> Computed(
         string type, string id, ImmutableDictionary<string, object> inputs)
     {
