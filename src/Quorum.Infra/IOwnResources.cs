@@ -9,10 +9,10 @@ namespace Quorum.Infra;
 /// </summary>
 public interface IOwnResources
 {
-    /// <param name="cluster">Make it the parent of what you add, or of your component.</param>
+    /// <param name="cluster">The cluster. Use it as the parent of the resources or the component that you add.</param>
     void AddTo(Cluster cluster);
 
-    /// <summary>Sees each resource before it is made, as a transformation of Pulumi does.</summary>
-    /// <returns>The resource's new arguments and options, or null to leave it as it is.</returns>
+    /// <summary>Lets you change each resource before it is created, like a Pulumi transformation.</summary>
+    /// <returns>The resource's new arguments and options, or null to leave the resource unchanged.</returns>
     ResourceTransformationResult? Transform(InfraConfig config, ResourceTransformationArgs resource) => null;
 }

@@ -4,16 +4,14 @@ using Quorum.Infra.Components;
 
 namespace Quorum.Infra;
 
-/// <summary>Defines the Pulumi program for the engine, the tests and the graph export.</summary>
+/// <summary>Defines the Pulumi program that is used by deployments, the tests and the graph export.</summary>
 public static class InfraProgram
 {
     /// <summary>Configuration namespace: the project's name in Pulumi.yaml.</summary>
     public const string Project = "quorum";
 
     /// <summary>
-    /// <summary>
-    /// Holds the program in <c>infra/</c>, loaded from the build's own folder. It is null in a build that does not
-    /// refer to it.
+    /// The compiled program from <c>infra/</c>, loaded from the build's output folder. Null if the build does not reference it.
     /// </summary>
     internal static Assembly? OfTheBuild { get; } = LoadProgramOfTheBuild();
 
@@ -46,7 +44,7 @@ public static class InfraProgram
     internal static async Task<IDictionary<string, object?>> DefineAsync(
         InfraConfig config, ComponentResourceOptions? options, IReadOnlyList<IOwnResources> team)
     {
-        // The team's transformations come first, so that the graph's export sees what they have made of a resource.
+        // The team's transformations run first, so that the graph export sees the transformed resources.
         options ??= new();
         foreach (var (place, own) in team.Index())
             options.ResourceTransformations.Insert(place, resource => own.Transform(config, resource));

@@ -3,7 +3,10 @@ namespace Quorum.Infra;
 /// <summary>The release of Quorum that is running.</summary>
 internal static class QuorumRelease
 {
-    /// <summary>The stack's output with the release of its last update. Releases before 1.3.0 remove it.</summary>
+    /// <summary>
+    /// The name of the stack output that records which Quorum release last updated the stack. An update by a release before 1.3.0 removes
+    /// this output.
+    /// </summary>
     public const string Output = "quorumRelease";
 
     public static string Own { get; } = typeof(QuorumRelease).Assembly.GetName().Version!.ToString(fieldCount: 3);

@@ -13,60 +13,63 @@ public static class HaltReason
 
     // No revision brings an AMI back: the launch template does.
     private static readonly string FormerAmi =
-        "If the new AMI, instance type or user data is the cause: pin the former one in the profile (an AMI: amiId in InfraOptions), "
-        + $"{Advice.ProvisionInfra}, then {Advice.RefreshInstances}";
+        $"If the new AMI, instance type or user data is the cause, pin the previous one in the profile "
+        + $"(for an AMI, set \"amiId\" in InfraOptions), run {Advice.ProvisionInfra}, then run {Advice.RefreshInstances}";
 
-    private static string LogsOf(RollView view, int slot) => $"its log: {Advice.Logs.With("--logs-of", view.NameOf(slot))}";
+    private static string LogsOf(RollView view, int slot) =>
+        $"to read the slot's log, run {Advice.Logs.With("--logs-of", view.NameOf(slot))}";
 
     // ---- what cannot be read or called -------------------------------------------------------------------------------------------------
 
     public static Finding EcsUnreadable(string why) => new(
         "ecs-unreadable",
         $"ECS cannot be read: {why}",
-        "check the credentials' rights (ecs:Describe*, ecs:List*) and the network; run again");
+        "check your permissions (ecs:Describe*, ecs:List*) and the network, then run again");
 
     public static Finding ClusterUnreadable(string why) => new(
         "elasticsearch-unreadable",
         $"Elasticsearch cannot be read: {why}",
-        "when only the way to it is broken: check how this machine reaches the cluster (--cluster-access direct or ssm) and run again. "
-            + $"When the cluster itself is down since a roll: {Advice.Rollback.With("--ecs-alone")}, which does not ask Elasticsearch");
+        $"if only the connection is broken, check how this machine reaches the cluster (--cluster-access direct or ssm) and run again. "
+            + $"If the cluster itself went down in a roll, roll back without querying it: {Advice.Rollback.With("--ecs-alone")}");
 
     public static Finding InstancesUnreadable(string why) => new(
         "instances-unreadable",
         $"the slots' instances cannot be read: {why}",
-        "check the credentials' rights (ec2:DescribeInstances) and the network; run again");
+        "check your permissions (ec2:DescribeInstances) and the network, then run again");
 
     public static Finding Refused(string refusal) => new(
-        "call-refused", refusal, $"{Advice.Verify} says which right or quota is missing; then run again: the roll continues from there");
+        "call-refused", refusal, $"to find the missing permission or quota, run {Advice.Verify}; fix it, then run again to resume");
 
     // ---- others -------------------------------------------------------------------------------------------------------------------------
 
     public static Finding LockLost(string holder) => new(
-        LockLostName, $"another deployer took the roll's lock: {holder}", "let that one finish; run again afterwards");
+        LockLostName, $"another deployer took the roll's lock: {holder}", "let the other run finish, then run again");
 
     public static Finding OtherRevision(RollView view, int slot) => new(
         "other-revision",
         $"somebody else set {view.NameOf(slot)} to {RevisionName(view.Ecs.Slots[slot].TaskDefinition)}, "
-            + $"this roll wants {RevisionName(view.Goal.Slots[slot].Target)}",
-        "find out who deployed; run again to start a roll from the present state");
+            + $"but this roll deploys {RevisionName(view.Goal.Slots[slot].Target)}",
+        "find out who deployed, then run again to start a roll from the current state");
 
     public static Finding WrongDigest(RollView view, int slot) => new(
         "wrong-digest",
-        $"{view.NameOf(slot)} runs {view.Ecs.Slots[slot].Task?.Digest} though its revision names {view.Goal.Slots[slot].Digest}",
-        "the instance took an image from elsewhere: compare DescribeImages with the instance's docker images, then run again");
+        $"{view.NameOf(slot)} runs image {view.Ecs.Slots[slot].Task?.Digest}, "
+            + $"but its task definition specifies {view.Goal.Slots[slot].Digest}",
+        "find out where the instance got its image: compare ECR's DescribeImages with docker images on the instance, then run again");
 
     // ---- slots that do not come back ----------------------------------------------------------------------------------------------------
 
     public static Finding StopStuck(RollView view, int slot) => new(
         "stop-stuck",
         $"the task of {view.NameOf(slot)} is not STOPPED {Words.Span(view.Policy.StopTimeout + view.Policy.StopGrace)} after "
-            + $"it was told to",
-        $"{Advice.Status} says whether its ECS agent is connected; when the task has stopped, run again: {view.NameOf(slot)} starts first"
+            + $"the stop request",
+        $"to check whether the slot's ECS agent is connected, run {Advice.Status}; "
+            + $"when the task has stopped, run again, and the roll starts {view.NameOf(slot)} first"
             + $"\nsee {Advice.Docs("stuck-roll")}");
 
     public static Finding SlotNotUp(RollView view, int slot) => new(
         "slot-not-up",
-        $"{view.NameOf(slot)} is not in the cluster{SlotFailure.Why(view, slot)}. This roll did not touch it",
+        $"{view.NameOf(slot)} is not in the cluster{SlotFailure.Why(view, slot)}. This roll did not touch that slot",
         $"bring {view.NameOf(slot)} back, then run again; {LogsOf(view, slot)}\nsee {Advice.Docs("slot-will-not-start")}");
 
     /// <summary>
@@ -76,16 +79,16 @@ public static class HaltReason
         OldAmongNewName,
         $"{view.NameOf(slot)} would join with Elasticsearch {view.Ecs.Slots[slot].Version}, "
             + "but every node of the cluster runs a newer version and refuses it: the rollback cannot finish",
-        $"{Advice.Deploy} again: it goes forward from here and starts with {view.NameOf(slot)}");
+        $"to resume the upgrade, starting with {view.NameOf(slot)}, run {Advice.Deploy}");
 
     /// <param name="slot">The first slot that is not in the cluster; -1 when all are.</param>
     public static Finding NotFormed(RollView view, int slot)
     {
-        var missing = slot >= 0 ? $": {view.NameOf(slot)} is not in it{SlotFailure.Why(view, slot)}" : "";
+        var missing = slot >= 0 ? $": {view.NameOf(slot)} has not joined{SlotFailure.Why(view, slot)}" : "";
         return new(
             "not-formed",
             $"the first deployment has not formed a cluster{missing}{(view.Cluster.Unread is { } why ? $" ({why})" : "")}",
-            $"correct the cause and run again: there is no data yet, all slots start afresh; {Advice.Logs} says more"
+            $"correct the cause and run again (there is no data yet, so all slots start afresh); to read the logs, run {Advice.Logs}"
                 + $"\nsee {Advice.Docs("slot-will-not-start")}");
     }
 
@@ -95,19 +98,19 @@ public static class HaltReason
     private static Finding EarlierRevisionFailed(RollView view, int slot) => new(
         "slot-failed",
         $"{view.NameOf(slot)} did not start with the earlier revision{SlotFailure.Why(view, slot)}",
-        $"{Advice.Deploy} goes forward again; or correct the cause, then {Advice.Rollback}\n{LogsOf(view, slot)}"
+        $"to return to the new revision, run {Advice.Deploy}; or correct the cause, then run {Advice.Rollback}\n{LogsOf(view, slot)}"
             + $"\nsee {Advice.Docs("slot-will-not-start")}");
 
     private static Finding NewRevisionFailed(RollView view, int slot) => new(
         "slot-failed",
         $"{view.NameOf(slot)} did not start with the new revision{SlotFailure.Why(view, slot)}",
-        $"{Advice.Rollback}, or correct images/elasticsearch and run again; {LogsOf(view, slot)}"
+        $"run {Advice.Rollback}, or correct images/elasticsearch and run again; {LogsOf(view, slot)}"
             + $"\nsee {Advice.Docs("slot-will-not-start")}");
 
     public static Finding NewSlotFailed(RollView view, int slot) => new(
         "new-slot-failed",
-        $"{view.NameOf(slot)} is new and did not start{SlotFailure.Why(view, slot)}. It has no earlier revision to go back to",
-        $"correct the cause and run again, or take the slot out again; {LogsOf(view, slot)}\nsee {Advice.Docs("slot-will-not-start")}");
+        $"{view.NameOf(slot)} is new and did not start{SlotFailure.Why(view, slot)}. The slot has no earlier revision to roll back to",
+        $"correct the cause and run again, or remove the new slot; {LogsOf(view, slot)}\nsee {Advice.Docs("slot-will-not-start")}");
 
     public static Finding BackFailed(RollView view, int slot) => new(
         "rollback-failed",
@@ -115,45 +118,46 @@ public static class HaltReason
         $"{SlotFailure.ForMissingParameter(view, slot) ?? OfTheMachine(view, slot)}\nsee {Advice.Docs("slot-will-not-start")}");
 
     private static string OfTheMachine(RollView view, int slot) =>
-        $"the cause is not the new revision but the slot's instance or volume: {LogsOf(view, slot)}\n{BeyondTheRevision(view, slot)}";
+        $"check the slot's instance and volume, because the cause is not the new revision; {LogsOf(view, slot)}"
+        + $"\n{BeyondTheRevision(view, slot)}";
 
     private static string BeyondTheRevision(RollView view, int slot) => SlotFailure.IsOutOfMemory(view.Ecs.Slots[slot])
-        ? $"choose an instance type with more memory, then {Advice.Deploy}"
-        : $"if its data is too new or damaged: {Advice.To("WipeSlot").With("--slot-to-wipe", view.NameOf(slot))}";
+        ? $"choose an instance type with more memory, then run {Advice.Deploy}"
+        : $"if the slot's data is damaged or from a newer version, run {Advice.To("WipeSlot").With("--slot-to-wipe", view.NameOf(slot))}";
 
     /// <summary>The newer version has opened the data path.</summary>
     public static Finding VersionCannotGoBack(RollView view, int slot) => new(
         "version-cannot-go-back",
         $"{view.NameOf(slot)} did not start with Elasticsearch {view.Goal.Slots[slot].Version}{SlotFailure.Why(view, slot)}. "
-            + $"It may have opened the data, and {view.Record.PreviousOf(slot)?.Version.ToString() ?? "the older version"} "
-            + "refuses such data",
+            + "The slot cannot be rolled back, because the new version may have opened the data, "
+            + $"and {view.Record.PreviousOf(slot)?.Version.ToString() ?? "the older version"} refuses such data",
         $"{SlotFailure.WaysOut(view, slot)}\nsee {Advice.Docs("failed-upgrade")}");
 
     public static Finding VotersMissing(int voters, int whole) => new(
         "voters-missing",
-        $"the voting configuration has {voters} of {whole} slots",
-        "see GET /_cluster/state?filter_path=metadata.cluster_coordination; run again");
+        $"the voting configuration has only {voters} of the expected {whole} slots",
+        "check GET /_cluster/state?filter_path=metadata.cluster_coordination, then run again");
 
     // ---- instances ----------------------------------------------------------------------------------------------------------------------
 
     public static Finding NotDeployed(string missing) => new(
-        "not-deployed", missing, $"{Advice.Deploy}; it starts on instances of the present launch template");
+        "not-deployed", missing, $"run {Advice.Deploy}; the slots then start on instances from the current launch template");
 
     public static Finding InstanceLost(RollView view, int slot) => new(
         "instance-lost",
-        $"{view.NameOf(slot)} cannot start: no ACTIVE container instance carries its attribute",
-        $"{Advice.Status} says why; run again when the slot has an instance");
+        $"{view.NameOf(slot)} cannot start: ECS has no ACTIVE container instance with this slot's attribute",
+        $"to find the cause, run {Advice.Status}; run again when the slot has an instance");
 
     /// <summary>Only a person can find out why none comes: quota, capacity of the zone, the AMI, user data.</summary>
     public static Finding InstanceLate(RollView view, int slot)
     {
-        var place = view.Record.ReplacedOf(slot) is { } ended ? $" in the place of {ended}" : "";
+        var place = view.Record.ReplacedOf(slot) is { } ended ? $" to replace {ended}" : "";
         return new(
             "instance-late",
-            $"{view.NameOf(slot)} has no instance of {view.Goal.Slots[slot].Launch} yet{place}: {SlotFailure.InstanceNow(view, slot)} "
-                + $"(limit {Words.Span(view.Policy.InstanceBudget)})",
-            "the activity of its Auto Scaling group and the instance's console output say why; "
-                + $"{view.NameOf(slot)} starts by itself when one is registered, then run again. {FormerAmi}");
+            $"{view.NameOf(slot)} is still waiting for a new instance{place}: {SlotFailure.InstanceNow(view, slot)} "
+                + $"(launch template: {view.Goal.Slots[slot].Launch}; time limit {Words.Span(view.Policy.InstanceBudget)})",
+            $"check the activity history of the slot's Auto Scaling group and the instance's console output; "
+                + $"run again after an instance has registered with ECS, which starts {view.NameOf(slot)} automatically. {FormerAmi}");
     }
 
     public static Finding InstanceCameBehind(RollView view, int slot)
@@ -161,37 +165,37 @@ public static class HaltReason
         var came = view.Observation.Instances?.BehindOf(slot, view.Goal);
         return new(
             "instance-came-behind",
-            $"{view.NameOf(slot)} got {came?.Id} of {came?.From} in the place of {view.Record.ReplacedOf(slot)}, "
-                + $"and {view.Goal.Slots[slot].Launch} is wanted: its Auto Scaling group does not use it",
-            $"{Advice.ProvisionInfra} brings the group to its launch template's version; then {Advice.RefreshInstances}");
+            $"the Auto Scaling group of {view.NameOf(slot)} uses an outdated launch template: it replaced instance "
+                + $"{view.Record.ReplacedOf(slot)} with {came?.Id}, which uses {came?.From} instead of {view.Goal.Slots[slot].Launch}",
+            $"to update the group's launch template version, run {Advice.ProvisionInfra}; then run {Advice.RefreshInstances}");
     }
 
     /// <summary>No revision changed, so there is nothing that a way back could put right.</summary>
     public static Finding NewInstanceFailed(RollView view, int slot) => new(
         "new-instance-failed",
         $"{view.NameOf(slot)} did not come back on its new instance {view.Ecs.Slots[slot].ReadyInstance}{SlotFailure.Why(view, slot)}",
-        $"{Advice.Logs} says what its node does; run again when it is fixed. {FormerAmi}");
+        $"to read the node's log, run {Advice.Logs}; run again when the cause is fixed. {FormerAmi}");
 
     // ---- limits -------------------------------------------------------------------------------------------------------------------------
 
     public static Finding NoProgress(RollView view, Decision wait) => new(
         "no-progress",
-        $"nothing could be done for {Words.Span(view.Policy.NoProgressBudget)} (waiting for {wait.For.ToString().ToLowerInvariant()}"
+        $"the roll made no progress for {Words.Span(view.Policy.NoProgressBudget)} (waiting for {wait.For.ToString().ToLowerInvariant()}"
             + $"{(wait.Slots.IsEmpty ? "" : $" of {view.NameOf(wait.Slots.First)}")})",
-        $"{Advice.Status} shows where it stands; run again to continue\nsee {Advice.Docs("stuck-roll")}");
+        $"to see the state of the roll, run {Advice.Status}; then run again to resume\nsee {Advice.Docs("stuck-roll")}");
 
     public static Finding RollBudget(TimeSpan limit) => new(
-        "roll-budget", $"the roll took longer than {Words.Span(limit)}", "run again to continue from there");
+        "roll-budget", $"the roll took longer than {Words.Span(limit)}", "run again to resume the roll");
 
     public static Finding TooManyActions(int actions) => new(
         "too-many-actions",
-        $"{actions} actions did not reach the goal",
-        "this is a fault of the pipeline: keep artifacts/roll.json and report it");
+        $"the roll has not finished after {actions} actions, which is its limit",
+        "keep artifacts/roll.json and report this as a bug in Quorum");
 
     public static Finding NoEffect(string action, TimeSpan tried) => new(
         "no-effect",
         $"this step had no effect after {Words.Span(tried)} of retries: {action}",
-        "look at the service's events and at Elasticsearch's log; run again to continue");
+        "check the ECS service's events and Elasticsearch's log, then run again to resume");
 
     /// <summary><c>family:revision</c> of a task definition ARN.</summary>
     internal static string RevisionName(string? arn) => arn is null ? "(nothing)" : arn[(arn.LastIndexOf('/') + 1)..];

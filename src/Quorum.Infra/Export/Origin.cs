@@ -7,7 +7,7 @@ using Pulumi.Utilities;
 namespace Quorum.Infra.Export;
 
 /// <summary>
-/// Holds what a mock does not learn about a value: the resources that it comes from, and whether any part is secret.
+/// The metadata of a value that Pulumi does not pass to mocks: which resources the value depends on, and whether any part is secret.
 /// </summary>
 internal sealed record Origin(object? Value, IReadOnlyCollection<Resource> Resources, bool IsSecret)
 {
@@ -48,8 +48,8 @@ internal sealed record Origin(object? Value, IReadOnlyCollection<Resource> Resou
     {
         foreach (var member in args.GetMembers(Members))
         {
-            // The attribute does not expose its arguments, so they are read from the metadata. A list has the attribute
-            // on its field.
+            // InputAttribute does not expose its arguments, so read them from the metadata. For a list input, the attribute is on the
+            // backing field.
             var input = member.CustomAttributes.FirstOrDefault(data => data.AttributeType == typeof(InputAttribute));
             if (input?.ConstructorArguments[0].Value is string name) yield return (name, member);
         }

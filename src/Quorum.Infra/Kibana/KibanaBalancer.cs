@@ -5,17 +5,22 @@ using Quorum.Infra.Components;
 
 namespace Quorum.Infra.Kibana;
 
-/// <summary>An internal load balancer that ends HTTPS in front of Kibana. ECS puts the task into its target group.</summary>
+/// <summary>An internal load balancer that terminates HTTPS for Kibana. ECS registers Kibana's task with its target group.</summary>
 internal sealed class KibanaBalancer : Part
 {
     public const string BalancerName = "kibana-balancer", TargetsName = "kibana-targets";
 
-    /// <summary>Before version 8.16, a Kibana that is up asks for a login there. One that is starting answers 503.</summary>
+    /// <summary>
+    /// 401 counts as healthy, because before version 8.16 the status path requires a login. Kibana returns 503 while it starts.
+    /// </summary>
     public const string HealthPath = "/api/status", HealthCodes = "200,401";
 
     private const int HttpsPort = 443, DeregistrationSeconds = 30;
 
-    /// <summary>ECS replaces a task that the balancer calls unhealthy. Like the task's own check, this one waits five minutes.</summary>
+    /// <summary>
+    /// The load balancer's health check tolerates five minutes of failures, like the task's own check, because ECS replaces an unhealthy
+    /// task.
+    /// </summary>
     private const int HealthSeconds = 30, FailedChecks = 10, PassedChecks = 2;
 
     public KibanaBalancer(InfraConfig config, Network network, Firewall firewall, Resource parent)
@@ -38,7 +43,7 @@ internal sealed class KibanaBalancer : Part
             LoadBalancerArn = Balancer.Arn,
             Port = HttpsPort,
             Protocol = "HTTPS",
-            // The API's default policy still admits TLS 1.0.
+            // The API's default policy still allows TLS 1.0.
             SslPolicy = "ELBSecurityPolicy-TLS13-1-2-2021-06",
             CertificateArn = config.KibanaCertificate,
             DefaultActions = new ListenerDefaultActionArgs { Type = "forward", TargetGroupArn = Targets.Arn },
@@ -51,7 +56,7 @@ internal sealed class KibanaBalancer : Part
 
     public TargetGroup Targets { get; }
 
-    /// <summary>Names the balancer and its target group.</summary>
+    /// <summary>Returns the AWS name of both the load balancer and its target group.</summary>
     public static string AwsName(InfraConfig config) => $"{config.ClusterName}-kibana";
 
     private TargetGroup AddTargets(Network network) => new(TargetsName, new()

@@ -7,11 +7,11 @@ using Quorum.Infra.Sessions;
 namespace Quorum.Infra.Kibana;
 
 /// <summary>
-/// Defines what Kibana's service on Fargate needs. The pipeline owns the service itself, as it owns those of the slots.
+/// Defines the resources that Kibana's Fargate service needs. The pipeline manages the ECS service itself, as it does for the slots.
 /// </summary>
 internal sealed class KibanaComponent : Part
 {
-    /// <summary>Names the service, its container, its log streams, its role and its folder in SSM.</summary>
+    /// <summary>The name of Kibana's service, container, log streams, role and SSM folder.</summary>
     public const string Name = "kibana";
 
     public const int Port = 5601;

@@ -4,7 +4,7 @@ using static Quorum.Infra.Components.Policy;
 
 namespace Quorum.Infra.Kibana;
 
-/// <summary>Defines the additional rights of the deploy role when the cluster has Kibana.</summary>
+/// <summary>Defines the additional permissions of the deploy role when the cluster has Kibana.</summary>
 internal static class KibanaRights
 {
     public const string PolicyName = "deploy-kibana", BoundaryName = "kibana-boundary";
@@ -29,7 +29,7 @@ internal static class KibanaRights
                 "iam:PassRole",
                 [role],
                 ("StringEquals", "iam:PassedToService", ["ecs-tasks.amazonaws.com"])),
-            // Unlike a task on an instance, one on Fargate can be put into any subnet of the account.
+            // Restrict the subnets, because a Fargate task could otherwise be launched in any subnet of the account.
             DenyServices("TasksStayInTheClustersSubnets", ("ForAnyValue:StringNotEquals", "ecs:subnet", subnets)),
             DenyServices("TasksGetNoPublicAddress", ("Bool", "ecs:auto-assign-public-ip", ["true"])),
             Allow("ReadsKibanasRoleAndPolicies", "iam:Get* List*", [role, .. policies]),

@@ -5,15 +5,18 @@ using static Quorum.Infra.Components.Policy;
 namespace Quorum.Infra.Rights;
 
 /// <summary>
-/// The rights on the second repository's bucket and key. Across accounts IAM needs each right twice: in the role's policy,
-/// and in that of the bucket or key.
+/// The permissions for the backup bucket and its KMS key. Cross-account access needs each permission twice: in the role's policy, and in
+/// the bucket policy or key policy.
 /// </summary>
 internal sealed class BackupRights(InfraConfig config, BackupBucket bucket)
 {
-    /// <summary>Only the key's policy has this condition, because the roles' boundary has no room for it.</summary>
+    /// <summary>
+    /// Allows use of the key only through S3. This condition is only in the key policy, because the roles' permissions boundary has no room
+    /// for it.
+    /// </summary>
     private static readonly (string, string, string[]) ThroughS3 = ("StringLike", "kms:ViaService", ["s3.*.amazonaws.com"]);
 
-    /// <returns>Null without a second repository.</returns>
+    /// <returns>Null if no backup bucket is configured.</returns>
     public static BackupRights? Of(InfraConfig config) => config.Snapshots.Bucket is { } bucket ? new(config, bucket) : null;
 
     public Statement[] OfTheNodes => [.. OnTheBucket, .. When(config.BackupKey != "", OnTheKey([config.BackupKey]))];
@@ -28,7 +31,7 @@ internal sealed class BackupRights(InfraConfig config, BackupBucket bucket)
         For(Destroying with { Effect = "Deny" }, config.IamArn("role", "*")),
     ]);
 
-    /// <summary>The statement to add to the key's policy. It is null when S3's own key encrypts the bucket.</summary>
+    /// <summary>The statement to add to the key policy, or null if the bucket uses S3-managed encryption.</summary>
     public string? KeyPolicy => config.BackupKey == "" ? null : Document(For(OnTheKey(["*"], ThroughS3), TaskRole));
 
     private string TaskRole => config.IamArn("role", "task");
@@ -45,7 +48,9 @@ internal sealed class BackupRights(InfraConfig config, BackupBucket bucket)
         "s3:DeleteBucket DeleteBucketPolicy DeleteObjectVersion PutBucketPolicy PutBucketVersioning PutLifecycleConfiguration",
         [bucket.Arn, $"{bucket.Arn}/*"]);
 
-    /// <summary>Each upload names an ACL, which gives the object to the bucket's owner.</summary>
+    /// <summary>
+    /// Allows writing objects. Includes PutObjectAcl, because each upload sets an ACL that gives the bucket's owner control.
+    /// </summary>
     public static Statement Writing(string objects) => Allow(
         "WritesOnlyItsOwnFolder",
         "s3:AbortMultipartUpload DeleteObject GetObject ListMultipartUploadParts PutObject PutObjectAcl",
@@ -55,8 +60,8 @@ internal sealed class BackupRights(InfraConfig config, BackupBucket bucket)
         Allow("BackupsAreEncrypted", "kms:Decrypt GenerateDataKey", resources, when);
 
     /// <summary>
-    /// A role as the principal must exist already, and loses the right when it is made again. So the statement names the account,
-    /// and a condition the role. Its Sid differs from those of other clusters in the same policy.
+    /// Adapts a statement for a bucket policy or key policy. The principal is the account, and a condition selects the role, because a role
+    /// used as a principal must already exist and loses access if it is recreated. The Sid is made unique to this cluster.
     /// </summary>
     private Statement For(Statement statement, string? role) => statement with
     {

@@ -4,7 +4,7 @@ using static Quorum.Infra.Components.Policy;
 namespace Quorum.Infra.Rights;
 
 /// <summary>
-/// Writes the rights of several roles into one policy. A role has only one boundary, so the policy cannot be split.
+/// Merges several roles' permissions into one boundary policy. The policy cannot be split, because a role has only one boundary.
 /// </summary>
 internal static class BoundaryPolicy
 {
@@ -17,28 +17,28 @@ internal static class BoundaryPolicy
         return Document(needed.Select(Shortened));
     }
 
-    /// <summary>Merges the rights into fewer statements, because IAM limits a policy to 6144 characters.</summary>
+    /// <summary>Merges the permissions into fewer statements, because IAM limits a policy to 6144 characters.</summary>
     private static IEnumerable<Statement> Joined(IEnumerable<Statement> statements) =>
         MergeResources(MergeActions(statements));
 
-    /// <summary>Merges statements that differ only in their actions and reasons.</summary>
+    /// <summary>Merges statements that differ only in their actions and Sids.</summary>
     private static IEnumerable<Statement> MergeActions(IEnumerable<Statement> statements) => statements
         .GroupBy(statement => Document(statement with { Because = null, Actions = [] }))
         .Select(same => same.First() with { Actions = [.. same.SelectMany(each => each.Actions).Distinct()] });
 
-    /// <summary>Merges statements that differ only in their resources and reasons.</summary>
+    /// <summary>Merges statements that differ only in their resources and Sids.</summary>
     private static IEnumerable<Statement> MergeResources(IEnumerable<Statement> statements) => statements
         .GroupBy(statement => Document(statement with { Because = null, Resources = [] }))
         .Select(same => same.First() with { Resources = [.. same.SelectMany(each => each.Resources).Distinct()] });
 
-    /// <summary>Drops a reason unless it explains a wildcard. The role's own policy has every reason.</summary>
+    /// <summary>Drops a statement's Sid to save space, unless the Sid explains a wildcard. The role's own policy keeps every Sid.</summary>
     private static Statement Shortened(Statement statement)
     {
         var hasWildcard = statement.Actions.Concat(statement.Resources).Any(item => item.Contains('*'));
         return hasWildcard ? statement : statement with { Because = null };
     }
 
-    /// <summary>Leaves out the resources on which another statement allows the same actions and more.</summary>
+    /// <summary>Removes from a statement the resources that a broader statement already covers.</summary>
     private static Statement WithoutRepeats(Statement statement, List<Statement> all)
     {
         var covering = all

@@ -13,11 +13,13 @@ internal static class KeyRights
 
     public static string OfOwnKey(InfraConfig config) => Document([Administration(config.AccountId), Logs(config), .. AutoScaling(config)]);
 
-    /// <summary>Returns a whole policy for a key that somebody else owns, perhaps in another account.</summary>
+    /// <summary>Returns a complete policy for an existing key that this stack does not manage. The key may be in another account.</summary>
     public static string OfGivenKey(InfraConfig config, string key) =>
         Document([Administration(key.Split(':')[4]), Roles(config), Logs(config), .. AutoScaling(config)]);
 
-    /// <summary>The roles' own policies limit this further. They count only for a key that admits their account.</summary>
+    /// <summary>
+    /// Lets the cluster's account use the key. The roles' IAM policies restrict access further, but have no effect without this statement.
+    /// </summary>
     public static Statement Roles(InfraConfig config)
     {
         var statement = Allow("TheClustersRolesAsTheirPoliciesAllow", $"{UseOfAKey} CreateGrant RetireGrant", ["*"]);
@@ -33,7 +35,8 @@ internal static class KeyRights
 
     public static Statement[] AutoScaling(InfraConfig config)
     {
-        // KMS refuses a principal that does not exist, and a new account gets this role only with its first group.
+        // Match the Auto Scaling role by condition. KMS refuses a principal that does not exist, and a new account gets this role only with
+        // its first Auto Scaling group.
         (string, string, string[]) isAutoScaling = ("ArnEquals", "aws:PrincipalArn", [config.AutoScalingRole]);
         var encryptRoots = Allow("AutoScalingEncryptsRootVolumes", UseOfAKey, ["*"], isAutoScaling);
         var attachRoots = Allow("AutoScalingAttachesThem", "kms:CreateGrant", ["*"],

@@ -11,7 +11,7 @@ namespace Quorum.Infra.Sessions;
 /// </summary>
 internal static class TunnelDocument
 {
-    /// <summary>Names the document's only parameter.</summary>
+    /// <summary>The name of the document's only parameter.</summary>
     public const string Host = "host";
 
     public static string Name(string clusterName) => $"{SmokeDocument.Name(clusterName)[..^"smoke".Length]}tunnel";
@@ -19,7 +19,7 @@ internal static class TunnelDocument
     public static string KibanaName(string clusterName) => $"{Name(clusterName)}-{KibanaComponent.Name}";
 
     /// <summary>
-    /// Returns the document for a host. An IP address means Kibana, because its task is the only host without a name.
+    /// Returns the name of the tunnel document for a host. An IP address selects Kibana's document, because only Kibana has no DNS name.
     /// </summary>
     public static string NameFor(string clusterName, string host) =>
         IPAddress.TryParse(host, out _) ? KibanaName(clusterName) : Name(clusterName);
@@ -28,14 +28,14 @@ internal static class TunnelDocument
 
     public static bool IsBalancer(string host) => host.StartsWith(Discovery.ClientName(""), StringComparison.Ordinal);
 
-    // The hosts are a pattern and not a list, so that a new slot needs no change, which only an administrator may make.
+    // Allow hosts by pattern, not by list, so that adding a slot does not change the document. Only an administrator may change it.
     public static string Content(InfraConfig config) => Content(
         $"the Elasticsearch cluster {config.ClusterName}",
         Firewall.HttpPort,
         "A slot or the load balancer, by its private name",
         $"^(es-([a-z0-9-]{{1,20}}-)?[a-z][0-9]{{1,2}}|elasticsearch)[.]{config.DnsZone.Replace(".", "[.]")}$");
 
-    // On this port the security groups let the bastion reach Kibana and nothing else.
+    // Allowing any IP address is safe, because on Kibana's port the security groups let the bastion reach only Kibana.
     public static string KibanaContent(InfraConfig config) => Content(
         $"Kibana of {config.ClusterName}",
         KibanaComponent.Port,
@@ -53,7 +53,7 @@ internal static class TunnelDocument
             type = "LocalPortForwarding",
             host = "{{ host }}",
             portNumber = $"{port}",
-            // With 0 the plugin takes a free port.
+            // Port 0 makes the Session Manager plugin choose a free port.
             localPortNumber = "0",
         },
     });

@@ -3,20 +3,20 @@ using Quorum.Rollout.Rules;
 namespace Quorum.Rollout.Cases;
 
 /// <summary>
-/// Takes the next set out of the load balancer while the open one recovers. This allows no stop: the set is chosen and checked as always.
-/// Only this run knows of it, so another run deletes the restart records as leftovers.
+/// Drains the next set of slots from the load balancer while the current set recovers. The next set is still chosen and checked as usual
+/// before it stops. An early drain is not saved in the roll record, so a later run deletes its restart records as leftovers.
 /// </summary>
 internal static class EarlyDrain
 {
-    /// <summary>The balancer takes the restarted slots back after two health checks, ten seconds apart. The rest is a margin.</summary>
+    /// <summary>How long a restarted slot needs to rejoin the load balancer: two health checks ten seconds apart, plus a margin.</summary>
     private static readonly TimeSpan BackInTheBalancer = TimeSpan.FromSeconds(30);
 
     private static readonly TimeSpan Longest = TimeSpan.FromMinutes(3);
 
-    /// <summary>The rules that the end of the recovery will satisfy.</summary>
+    /// <summary>The rules that will pass once the recovery finishes.</summary>
     private static readonly string[] AboutRecovery = [AllRules.Green.Name, "copy-outside-set", "wait-for-active-shards"];
 
-    /// <summary>It is tried once in each recovery.</summary>
+    /// <summary>Decides whether to start draining the next set early. This is tried once per recovery.</summary>
     public static Decision? Begins(RollView view)
     {
         var isDue = !view.Memory.HasDrainedEarly && view.Now - view.Memory.LastActionAt >= BackInTheBalancer;
@@ -36,7 +36,9 @@ internal static class EarlyDrain
         return mayStay ? null : new(DecisionKind.PutBack, drained);
     }
 
-    /// <summary>Slots that are not next after all must be back in the balancer before others leave it.</summary>
+    /// <summary>
+    /// Delays the next set if other slots were drained early by mistake. Those slots must first rejoin the load balancer.
+    /// </summary>
     public static Decision? StandsBefore(RollView view, SlotSet next)
     {
         if (!view.Memory.DrainedEarly.IsWithin(next)) return new(DecisionKind.PutBack, view.Memory.DrainedEarly);

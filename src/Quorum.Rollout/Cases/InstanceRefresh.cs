@@ -11,11 +11,11 @@ internal static class InstanceRefresh
         if (!view.Goal.Refreshes) return null;
         if (view.Bootstrapped is null)
         {
-            return Decider.Halt(HaltReason.NotDeployed("the cluster has not formed yet: there is nothing to replace instances under"));
+            return Decider.Halt(HaltReason.NotDeployed("the cluster has not formed yet, so its instances cannot be replaced in a roll"));
         }
         if (!view.Missing.IsEmpty)
             return Decider.Halt(
-                HaltReason.NotDeployed($"{view.NameOf(view.Missing.First)} has no service"), SlotSet.Of(view.Missing.First));
+                HaltReason.NotDeployed($"{view.NameOf(view.Missing.First)} has no ECS service"), SlotSet.Of(view.Missing.First));
         return view.Observation.Instances is { Unread: { } why }
             ? Decider.Wait(view, WaitFor.Reading, HaltReason.InstancesUnreadable(why), view.Policy.ShortBudget)
             : null;

@@ -2,16 +2,19 @@ using Quorum.Rollout.Observing;
 
 namespace Quorum.Rollout.Cases;
 
-/// <summary>Until a node exits, Elasticsearch moves copies to it as to any other, also the only started copy of a shard.</summary>
+/// <summary>
+/// Detects shard relocations to a node that is stopping. Until the node exits, Elasticsearch may move any copy to it, even a shard's only
+/// started copy.
+/// </summary>
 internal static class MovesDuringAStop
 {
-    /// <summary>Most nodes have left the cluster by then.</summary>
+    /// <summary>The time after a stop request within which most nodes leave the cluster.</summary>
     private static readonly TimeSpan UsualStop = TimeSpan.FromSeconds(10);
 
-    /// <summary>Elasticsearch may begin a cancelled move again at once.</summary>
+    /// <summary>The minimum pause between cancellations, because Elasticsearch may restart a cancelled relocation immediately.</summary>
     private static readonly TimeSpan BetweenCancels = TimeSpan.FromSeconds(1);
 
-    /// <summary>A quick stop in a cluster at rest needs no polls of Elasticsearch.</summary>
+    /// <summary>Returns whether to poll Elasticsearch while nodes stop. A quick stop in an idle cluster needs no polling.</summary>
     public static bool AreWatched(RollView view)
     {
         var isSlow = view.Now - view.Memory.LastActionAt > UsualStop;
@@ -21,7 +24,10 @@ internal static class MovesDuringAStop
         return isSlow || view.Memory.HasCancelled || view.Cluster.Relocating > 0 || view.Cluster.Shards.Any(shard => shard.LacksReplica);
     }
 
-    /// <summary>These are primaries, so Elasticsearch refuses a cancel that comes after the move's end.</summary>
+    /// <summary>
+    /// Returns the relocations that would move a shard's last started copy to a stopping node. Cancelling them too late is safe: they are
+    /// primaries, and Elasticsearch refuses to cancel a started primary.
+    /// </summary>
     public static IEnumerable<Arrival> OfLastCopies(RollView view)
     {
         var stopping = view.Stopping & view.Cluster.Joined;

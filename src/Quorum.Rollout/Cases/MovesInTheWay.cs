@@ -4,18 +4,18 @@ using Quorum.Rollout.Rules;
 namespace Quorum.Rollout.Cases;
 
 /// <summary>
-/// Finds the long moves that hold back a missing copy: one that returns after a restart, or the replica of a new index. Such a copy
-/// takes seconds, and until then its shard has one too few. So these moves are cancelled, and Elasticsearch begins them again afterwards.
+/// Finds long shard relocations that delay the recovery of a missing copy, such as a restarted node's copy or a new index's replica. That
+/// recovery would take only seconds, so the roll cancels the relocations. Elasticsearch restarts them afterwards.
 /// </summary>
 internal static class MovesInTheWay
 {
-    /// <summary>By default a node sends this many copies at a time, and receives as many.</summary>
+    /// <summary>Elasticsearch's default limit on a node's concurrent recoveries, in each direction.</summary>
     private const int RecoveriesPerNode = 2;
 
-    /// <summary>A shorter move is waited for.</summary>
+    /// <summary>The roll cancels a relocation only if it needs more than this time to finish.</summary>
     private static readonly TimeSpan LongMove = TimeSpan.FromMinutes(2);
 
-    /// <summary>Elasticsearch gets this long to begin the recoveries by itself.</summary>
+    /// <summary>How long Elasticsearch gets to start the recoveries before the roll cancels any relocation.</summary>
     private static readonly TimeSpan Start = TimeSpan.FromSeconds(30);
 
     public static Decision? AreCancelled(RollView view)
@@ -25,14 +25,14 @@ internal static class MovesInTheWay
         return targets.IsEmpty ? null : new(DecisionKind.CancelMoves, targets);
     }
 
-    /// <summary>Returns the moves in the way that are far from their end.</summary>
-    /// <param name="bytesLeft">What each shard's recoveries must still copy.</param>
+    /// <summary>Returns the blocking relocations that will not finish soon.</summary>
+    /// <param name="bytesLeft">The bytes that each shard's recoveries must still copy.</param>
     public static IEnumerable<Arrival> LongOnes(RollView view, IReadOnlyDictionary<string, long> bytesLeft) => Of(view).Where(move =>
         bytesLeft.GetValueOrDefault($"[{move.Index}][{move.Shard}]") > view.Cluster.Nodes[move.Slot]?.CopyRate * LongMove.TotalSeconds);
 
     /// <summary>
-    /// A replica's move outlasts the stop of its source, and the shard lacks that copy until the move ends. A source that may
-    /// not hold the shard any more, such as a hot node, could not take it back.
+    /// Returns the replica relocations that will continue after their source node stops. Each leaves its shard one copy short until it
+    /// finishes. Excludes relocations whose source may no longer hold the shard, such as a move off the hot tier.
     /// </summary>
     public static IEnumerable<Arrival> OutlastingAStopOf(RollView view, SlotSet set) =>
         from shard in view.Cluster.Shards
@@ -42,8 +42,8 @@ internal static class MovesInTheWay
         select new Arrival(shard.Index, shard.Number, copy.Target!.Value);
 
     /// <summary>
-    /// Returns the moves in the way, long or not. They are cancelled once in each step of the roll, because a copy may also be missing
-    /// for a reason that no cancel fixes.
+    /// Returns all relocations that block the recovery of a missing copy, regardless of size. They are cancelled only once per step of the
+    /// roll, because the copy may be missing for a reason that cancelling does not fix.
     /// </summary>
     public static IEnumerable<Arrival> Of(RollView view)
     {
@@ -55,14 +55,20 @@ internal static class MovesInTheWay
         return set.IsEmpty || set.Overlaps(view.Outdated) ? BeforeAStop(view) : AfterARestart(view, set);
     }
 
-    /// <summary>An index that was created after the last check turns red unless its replica starts before the node exits.</summary>
+    /// <summary>
+    /// Returns the relocations that keep a stopping node from replicating a shard's only copy. An index created after the last check turns
+    /// red unless its replica starts before the node exits.
+    /// </summary>
     private static IEnumerable<Arrival> BeforeAnExit(RollView view)
     {
         var needed = SendersFor(view.Cluster.Shards.Where(shard => !shard.HasStartedOutside(view.Stopping))) & view.Stopping;
         return Moves(view).Where(move => needed.Contains(move.Sender)).Select(move => move.Arrival);
     }
 
-    /// <summary>Elasticsearch does not say which node a new replica waits for, so every occupied receiver counts.</summary>
+    /// <summary>
+    /// Returns the relocations that may block a new replica. Elasticsearch does not report which node the replica is waiting for, so every
+    /// node at its incoming recovery limit is considered.
+    /// </summary>
     private static IEnumerable<Arrival> BeforeAStop(RollView view)
     {
         var needed = SendersFor(view.Cluster.Shards);
@@ -90,7 +96,7 @@ internal static class MovesInTheWay
         return moves.Select(move => move.Arrival).Concat(outlasting.Select(copy => copy.Arrival));
     }
 
-    /// <summary>The primary sends the files, also when a replica moves.</summary>
+    /// <summary>Returns all relocations with their sending slots. The primary always sends the files, even when a replica moves.</summary>
     private static IEnumerable<(int Sender, Arrival Arrival)> Moves(RollView view) =>
         from shard in view.Cluster.Shards
         where shard.IsMoving

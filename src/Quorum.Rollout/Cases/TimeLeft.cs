@@ -2,17 +2,17 @@ using Quorum.Foundation;
 
 namespace Quorum.Rollout.Cases;
 
-/// <summary>Halts a run before its job or its credentials end. Otherwise a zone could stay down with nobody watching.</summary>
+/// <summary>Halts a run before its CI job times out or its credentials expire. Otherwise a zone could be left down unattended.</summary>
 internal static class TimeLeft
 {
     public const string Name = "out-of-time";
 
-    /// <returns>Why the run halts in the place of this decision; null when it has the time.</returns>
+    /// <returns>The reason to halt instead of carrying out the decision, or null if enough time remains.</returns>
     public static Finding? Against(RollView view, Decision decision)
     {
         if (view.Policy.StopsAt is null) return null;
 
-        // A slot that is down comes back first. The time for that was there when it was stopped.
+        // Never halt while a slot is down. The time to restart it was reserved before it was stopped.
         var down = view.Stopping | view.Stopped | view.ToReplace | view.AwaitingInstance | view.Starting;
         if (!down.IsEmpty) return null;
 
@@ -30,9 +30,9 @@ internal static class TimeLeft
             For(view, needed, $"to restart {view.Goal.Names(decision.Slots)}, which may take {Words.Span(needed)}");
     }
 
-    /// <param name="work">Completes "too little time is left".</param>
+    /// <param name="work">The text that follows "too little time is left" in the message.</param>
     public static Finding? For(RollView view, TimeSpan needed, string work) => view.Now + needed > view.Policy.StopsAt
-        ? new(Name, $"too little time is left {work}", "run again to continue from there")
+        ? new(Name, $"too little time is left {work}", "run again to resume the roll")
         {
             HasProgressed = view.Memory.ProgressAt > view.Memory.StartedAt,
         }

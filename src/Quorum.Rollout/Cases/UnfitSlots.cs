@@ -2,12 +2,12 @@ using Quorum.Rollout.Rules;
 
 namespace Quorum.Rollout.Cases;
 
-/// <summary>Handles a slot that is in the cluster but cannot take its shards. Waiting does not help it.</summary>
+/// <summary>Handles a slot that has joined the cluster but cannot host its shards. Waiting does not fix such a slot.</summary>
 internal static class UnfitSlots
 {
     /// <summary>
-    /// Retries failed copies once, because the cause may have ended with the process on which they failed. Only a copy
-    /// that fails again counts against a slot.
+    /// Retries failed shard allocations once, because a node restart may have removed the cause. A slot is considered faulty only if the
+    /// allocation fails again.
     /// </summary>
     public static Decision? FailedCopiesAreTriedAgain(RollView view)
     {

@@ -3,29 +3,35 @@ using Quorum.Foundation;
 namespace Quorum.Rollout.Driving;
 
 /// <summary>
-/// The time after a confirmed heartbeat in which no other run can have the lock. It goes by the time of day, as the
-/// other runs do: a monotonic clock stands still while the machine is suspended.
+/// The period after a confirmed heartbeat during which no other run can take the lock. It uses wall-clock time, as other runs do, because a
+/// monotonic clock stops while the machine is suspended.
 /// </summary>
 internal sealed class LockTerm(DateTimeOffset renewedAt, LockPolicy policy, IClock clock)
 {
-    /// <summary>The rest of the lock's life is for a call's way to AWS, and for clocks that differ.</summary>
+    /// <summary>
+    /// The share of the lock's lifetime in which calls may be sent. The rest is a margin for network latency and clock skew.
+    /// </summary>
     private const double UsedShare = 0.75;
 
-    /// <summary>A heartbeat that is merely under way is not overdue.</summary>
+    /// <summary>
+    /// The number of heartbeat intervals after which renewal is overdue. It exceeds 1 to allow for a heartbeat that is in flight.
+    /// </summary>
     private const double OverdueAfterBeats = 1.5;
 
     public bool IsRenewalOverdue => Age > policy.HeartbeatEvery * OverdueAfterBeats;
 
-    /// <summary>A clock that was set back tells nothing about the age, so that counts as old too.</summary>
+    /// <summary>
+    /// The time since the last renewal. It is an absolute value, so that the renewal also counts as old if the clock was set back.
+    /// </summary>
     private TimeSpan Age => (clock.Now - renewedAt).Duration();
 
-    /// <exception cref="TransientPortException">The term has ended.</exception>
+    /// <exception cref="TransientPortException">The last heartbeat is too old to guarantee that this run still holds the lock.</exception>
     public void Require()
     {
         var age = Age;
         if (age <= policy.Expiry * UsedShare) return;
 
         throw new TransientPortException(
-            $"a call was not sent, because this run last confirmed its lock {age.TotalSeconds:0} s before");
+            $"a call was not sent, because this run last confirmed its lock {age.TotalSeconds:0} s ago and may have lost it");
     }
 }

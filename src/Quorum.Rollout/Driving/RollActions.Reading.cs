@@ -108,7 +108,7 @@ internal sealed partial class RollActions
             {
                 throw new StageException(
                     $"the roll's record cannot be read: {trouble.Message}",
-                    "check the rights (ssm:GetParameter) and run again",
+                    "check your permissions (ssm:GetParameter) and run again",
                     trouble);
             }
         }

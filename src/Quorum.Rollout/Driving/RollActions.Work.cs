@@ -3,10 +3,12 @@ using Quorum.Rollout.Rules;
 
 namespace Quorum.Rollout.Driving;
 
-/// <summary>Follows the recoveries, moves and snapshots that the roll waits for.</summary>
+/// <summary>Tracks the recoveries, relocations and snapshots that the roll waits for.</summary>
 internal sealed partial class RollActions
 {
-    /// <summary>The request goes to every data node, so it is no part of a poll.</summary>
+    /// <summary>
+    /// How often to measure recovery progress. The request goes to every data node, so it is too expensive for every poll.
+    /// </summary>
     private static readonly TimeSpan MeasureEvery = TimeSpan.FromSeconds(15);
 
     private readonly WorkWatch _work = new(world);
@@ -27,7 +29,7 @@ internal sealed partial class RollActions
 
     private async ValueTask CancelMovesAsync(Observation observation)
     {
-        // A cancel that came after its move's end would take a started replica away. So the bytes are read again.
+        // Read the remaining bytes again, because cancelling a relocation that has just finished would remove a started replica.
         var view = new RollView(observation, Goal, policy);
         var left = view.Memory.BytesLeft is null ? [] : await BytesLeftAsync(CancellationToken.None);
         foreach (var move in MovesDuringAStop.OfLastCopies(view).Union(MovesInTheWay.LongOnes(view, left)))
@@ -40,7 +42,7 @@ internal sealed partial class RollActions
             }
             catch (RefusedPortException refusal)
             {
-                // This move may have ended meanwhile. The others are still in the way.
+                // This relocation may have just finished. Continue, because the others still need to be cancelled.
                 world.Events.Troubled(world.Clock.Now, refusal.Message);
             }
         }

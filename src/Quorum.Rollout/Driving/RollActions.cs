@@ -181,7 +181,7 @@ internal sealed partial class RollActions(RollWorld world, Policy policy)
         }
         catch (Exception trouble) when (trouble is TransientPortException or RefusedPortException)
         {
-            world.Events.Troubled(world.Clock.Now, $"going on without a flush: {trouble.Message}");
+            world.Events.Troubled(world.Clock.Now, $"continuing without a flush: {trouble.Message}");
         }
     }
 
@@ -219,7 +219,7 @@ internal sealed partial class RollActions(RollWorld world, Policy policy)
     {
         var age = world.Clock.Now - observation.At;
         if (age > policy.MaxReadAge || age > policy.Lock.Expiry / 2)
-            throw new TransientPortException($"{age.TotalSeconds:0} s passed between the decision and its call: looking again");
+            throw new TransientPortException($"the cluster was last checked {age.TotalSeconds:0} s ago, so the roll checks it again first");
     }
 
     /// <summary>An index that was created after the poll began is not protected, so that time is bounded.</summary>
@@ -227,7 +227,7 @@ internal sealed partial class RollActions(RollWorld world, Policy policy)
     {
         var age = world.Clock.Now - cluster.At;
         if (age > policy.MaxReadAge)
-            throw new TransientPortException($"the last poll began {age.TotalSeconds:0} s ago, so it is repeated before the stop");
+            throw new TransientPortException($"the last poll began {age.TotalSeconds:0} s ago, so it is repeated before a node is stopped");
     }
 
     /// <summary>No rule protects a slot that is stopped as out of the cluster, so its node has the last word on whether it is.</summary>
@@ -239,7 +239,7 @@ internal sealed partial class RollActions(RollWorld world, Policy policy)
         {
             var cluster = await world.Elasticsearch.ClusterOfAsync(Goal, slot, CancellationToken.None);
             if (cluster is not null && cluster == (_bootstrapped ?? cluster))
-                throw new TransientPortException($"{Goal.Slots[slot].Name} seemed out of the cluster, but says that it is a member");
+                throw new TransientPortException($"{Goal.Slots[slot].Name} seemed to have left the cluster, but reports being a member");
         }));
     }
 

@@ -6,7 +6,7 @@ namespace Quorum.Rollout;
 /// <summary>The cluster's lock. Whoever changes its infrastructure or its slots holds it.</summary>
 public sealed class RollLock(IRollStore store, LockOwner owner, IClock clock, Policy policy, IRollEvents events)
 {
-    private const string WayOut = "check the rights (ssm:*Parameter) and run again";
+    private const string WayOut = "check your permissions (ssm:*Parameter) and run again";
 
     private DateTimeOffset _heartbeat;
     private LockTerm? _term;
@@ -26,7 +26,7 @@ public sealed class RollLock(IRollStore store, LockOwner owner, IClock clock, Po
         if (owner.IsLent) return;
         DateTimeOffset? firstSeen = null;
         var errors = 0;
-        var what = $"the lock of {clusterName}, which expires {Durations.Text(policy.Lock.Expiry)} after its holder's last sign of life";
+        var what = $"the lock of {clusterName}, which expires {Durations.Text(policy.Lock.Expiry)} after its holder's last heartbeat";
         await foreach (var _ in new Wait(what, Wait.NoLimit, policy.Lock.HeartbeatEvery / 4, clock).LooksAsync(cancellation))
         {
             try

@@ -23,14 +23,15 @@ public sealed record RollResult(
     public string Reason => End switch
     {
         RollEnd.RolledBack => $"{Record.BackReason}. "
-            + (Record.TouchedSlots.Count == 1 ? "It runs" : $"{Goal.Names(Record.TouchedSlots)} run") + " the earlier one again.",
+            + (Record.TouchedSlots.Count == 1 ? "The slot runs" : $"{Goal.Names(Record.TouchedSlots)} run")
+            + " the earlier revision again.",
         RollEnd.Completed => Decision.Explain(Last, Goal, Policy),
         _ => Decision.Why?.Text ?? "",
     };
 
     public string WayOut => End switch
     {
-        RollEnd.RolledBack => $"correct images/elasticsearch, then {Advice.Deploy}\nsee {Advice.Docs("slot-will-not-start")}",
+        RollEnd.RolledBack => $"correct images/elasticsearch, then run {Advice.Deploy}\nsee {Advice.Docs("slot-will-not-start")}",
         RollEnd.Completed => "",
         _ => Decision.Why?.WayOut ?? "",
     };
@@ -38,8 +39,8 @@ public sealed record RollResult(
 
 /// <summary>Somebody else is changing this cluster.</summary>
 public sealed class RollLockedException(string cluster, LockAnswer held, TimeSpan age) : StageException(
-    $"{held.Holder} is changing {cluster}: its last sign of life is {age.TotalSeconds:0} s old",
-    "let it finish and run again; a runner that died frees the roll by itself after its lock has expired");
+    $"{held.Holder} is changing {cluster}: that run's last heartbeat was {age.TotalSeconds:0} s ago",
+    "let the other run finish, then run again; if the other run has died, its lock expires automatically");
 
 /// <summary>Cancelled between two steps; says where things stand.</summary>
 public sealed class RollCancelledException(string state)

@@ -1,11 +1,11 @@
 namespace Quorum.Rollout.Driving;
 
-/// <summary>Keeps a rollback from becoming the next thing to take back.</summary>
+/// <summary>Prevents a second rollback from undoing the first.</summary>
 internal static class WayBack
 {
     /// <summary>
-    /// Returns the record of a rollback. Its way back is its own goal, and what it leaves is noted as found, like the
-    /// revision of a roll that was never proven. So every later run finds the good revision, wherever this one ends.
+    /// Returns the roll record for a rollback. The record stores the rollback's target as the previous revision, and marks the abandoned
+    /// revision as unproven. Later runs therefore find the good revision, even if this rollback is interrupted.
     /// </summary>
     public static RollRecord Of(RollRecord record, Goal goal) => record with
     {

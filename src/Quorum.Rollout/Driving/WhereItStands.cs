@@ -10,13 +10,13 @@ public static class WhereItStands
         var parts = new List<string>();
         Add("on the new revision", view.Up & observation.Record.TouchedSlots);
         Add("down", view.Stopped);
-        Add("down, its instance not replaced yet", view.ToReplace);
+        Add("down, instance not replaced yet", view.ToReplace);
         Add("down, waiting for a new instance", view.AwaitingInstance);
         Add("being stopped", view.Stopping);
         Add("being started", view.Starting);
-        Add("not begun", view.Outdated);
-        Add("with a restart record", view.OurRecords);
-        var direction = observation.Record.Direction == RollDirection.Back ? "cancelled on the way back" : "cancelled between two steps";
+        Add("not restarted yet", view.Outdated);
+        Add("marked for restart in Elasticsearch", view.OurRecords);
+        var direction = observation.Record.Direction == RollDirection.Back ? "cancelled during a rollback" : "cancelled between two steps";
         return parts.Count == 0 ? $"{direction}: every slot is up" : $"{direction}: {string.Join("; ", parts)}";
 
         void Add(string what, SlotSet slots)

@@ -1,7 +1,7 @@
 namespace Quorum.Rollout.Driving;
 
-/// <summary>The bytes that a recovery or a snapshot has copied, and those that it needs in all.</summary>
-/// <param name="Operations">The writes that a recovery has replayed after its files, or the shards that a snapshot has saved.</param>
+/// <summary>The progress of a recovery or a snapshot: bytes copied and total bytes.</summary>
+/// <param name="Operations">The number of translog operations that a recovery has replayed, or of shards that a snapshot has saved.</param>
 public readonly record struct WorkDone(long Copied, long Total, long Operations = 0)
 {
     internal WorkDone Plus(WorkDone other) => new(Copied + other.Copied, Total + other.Total, Operations + other.Operations);

@@ -3,21 +3,27 @@ using Quorum.Foundation;
 namespace Quorum.Rollout.Driving;
 
 /// <summary>
-/// Notices whether the recoveries and snapshots that a wait began with make progress. Later ones do not count: a busy cluster always
-/// has new work, and that must not keep a hopeless wait alive.
+/// Tracks the progress of the recoveries and snapshots that were running when a wait began. Work that starts later is ignored, because a
+/// busy cluster always has new work, which would keep a stuck wait from timing out.
 /// </summary>
 internal sealed class WorkWatch(RollWorld world)
 {
-    /// <summary>The question goes to every data node, and most waits are over before it is asked.</summary>
+    /// <summary>
+    /// How often to poll for progress. The interval is long because the request goes to every data node. Most waits finish before the first
+    /// poll.
+    /// </summary>
     private static readonly TimeSpan LookEvery = TimeSpan.FromMinutes(1);
 
-    /// <summary>A failed read in between begins no new wait. Another reason does, and so do an action and an awaited backup.</summary>
+    /// <summary>
+    /// Identifies the current wait. Tracking restarts after a new wait reason, an action or a change of the awaited backup, but not after a
+    /// failed read.
+    /// </summary>
     private (string Reason, DateTimeOffset LastActionAt, string? Backup, bool FoundNoGap) _wait;
     private Dictionary<string, WorkDone>? _done;
     private DateTimeOffset _lookedAt;
     private CopyMeter _meter = new(world.Clock);
 
-    /// <returns>The memory, with the time of the progress if there was any.</returns>
+    /// <returns>The roll's memory, with an updated progress time if the work has progressed.</returns>
     public async ValueTask<RollMemory> NoteAsync(Finding why, RollMemory memory, ClusterSnapshot cluster, CancellationToken cancellation)
     {
         var now = world.Clock.Now;
@@ -47,11 +53,11 @@ internal sealed class WorkWatch(RollWorld world)
         }
         catch (RefusedPortException refusal)
         {
-            // Without the bytes, each copy that starts still counts.
+            // Continue without byte counts. Each shard copy that starts still counts as progress.
             world.Events.Troubled(world.Clock.Now, refusal.Message);
         }
 
-        // Most missing copies are still waiting for their turn.
+        // Also track shards with missing copies, because most of their recoveries are still queued and not yet reported.
         var lacking = cluster.Shards.Where(shard => shard.StartedOutside(SlotSet.Empty) < shard.Copies.Length);
         foreach (var shard in lacking) done.TryAdd($"{shard}", default);
         return done;
