@@ -144,7 +144,7 @@ public sealed partial class RollView
     public bool UsesRecords => Policy.Suppression == SuppressionMode.RestartRecord && Cluster.ShutdownRecordsUsable;
 
     /// <summary>A slot's name.</summary>
-    public string NameOf(int slot) => slot >= 0 ? Goal.Slots[slot].Name : "a node that is no slot's";
+    public string NameOf(int slot) => slot >= 0 ? Goal.Slots[slot].Name : "a node that belongs to no slot";
 
     /// <summary>The version the slot runs, or ran before it was taken down.</summary>
     public ElasticsearchVersion RunningVersion(int slot) =>

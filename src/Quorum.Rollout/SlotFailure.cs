@@ -20,7 +20,7 @@ internal static partial class SlotFailure
                 TaskPhase.Running or TaskPhase.Starting when view.Now - service.DeploymentStarted <= view.Policy.JoinBudget =>
                     ": it is still starting",
                 TaskPhase.Running => ": its task runs, but its node did not join the cluster in time",
-                TaskPhase.Starting => ": its task did not get beyond starting in time",
+                TaskPhase.Starting => ": its task did not reach RUNNING in time",
                 _ => "",
             };
         }
@@ -34,7 +34,8 @@ internal static partial class SlotFailure
     /// <summary>Returns the advice for a task that could not get its parameters from SSM, or null for any other failure.</summary>
     internal static string? ForMissingParameter(RollView view, int slot) =>
         slot < view.Ecs.Slots.Length && view.Ecs.Slots[slot].LastFailure is { } failure && UnreadSecrets().IsMatch(failure.Reason)
-            ? $"its task cannot read a parameter in SSM, so its data is not the cause; {Advice.Status} says how to restore a missing one"
+            ? $"the slot's data is not the cause: its task cannot read a parameter in SSM; "
+                + $"to see how to restore a missing parameter, run {Advice.Status}"
             : null;
 
     [GeneratedRegex("secret(s| data) from ssm", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
@@ -57,9 +58,9 @@ internal static partial class SlotFailure
     internal static string ExitCode(int? code) => code switch
     {
         null => "its container never ran",
-        0 or 143 => $"it ended by itself (exit code {code})",
-        1 => "Elasticsearch refused to start (exit code 1), for a setting, its data or another node's lock",
-        78 => "a bootstrap check failed (exit code 78): vm.max_map_count, ulimits or memory lock",
+        0 or 143 => $"it exited by itself (exit code {code})",
+        1 => "Elasticsearch refused to start (exit code 1) because of a setting, its data or another node's lock",
+        78 => "a bootstrap check failed (exit code 78): check vm.max_map_count, ulimits and memory lock",
         StopView.Killed => "it was killed (exit code 137): out of memory, or the stop timeout was too short",
         _ => $"exit code {code}",
     };
@@ -68,13 +69,13 @@ internal static partial class SlotFailure
     public static string InstanceNow(RollView view, int slot)
     {
         if (view.Observation.Instances is not { } seen || slot >= seen.Slots.Length || seen.Slots[slot].IsEmpty)
-            return "none is starting or running";
+            return "no instance is starting or running";
         if (seen.OnlyOf(slot) is not { } only)
-            return $"several run ({string.Join(", ", seen.Slots[slot].Select(each => each.Id))}), and one only may hold the volume";
+            return $"several instances run ({string.Join(", ", seen.Slots[slot].Select(each => each.Id))}), but only one gets the volume";
         var ready = view.Ecs.Slots[slot].ReadyInstance;
         return ready is null || ready == only.Id
-            ? $"{only.Id} runs and is not registered with ECS as ACTIVE with a connected agent"
-            : $"{only.Id} runs, but ECS still has {ready} for the slot";
+            ? $"{only.Id} is running, but is not registered with ECS as ACTIVE with a connected agent"
+            : $"{only.Id} is running, but ECS still lists {ready} as the slot's instance";
     }
 
     /// <summary>For a slot whose data path a newer version may have opened.</summary>
@@ -85,19 +86,19 @@ internal static partial class SlotFailure
         const string second = "restored";
         var name = view.NameOf(slot);
         var lost = view.Cluster.Shards.FirstOrDefault(shard => !shard.IsMounted && !shard.HasStartedOutside(SlotSet.Of(slot)));
-        var onlyThere = !view.ClusterRead ? "perhaps a shard (the cluster cannot be read)" : lost is null ? null : $"shard {lost}";
+        var onlyThere = !view.ClusterRead ? "the cluster cannot be read, and perhaps a shard" : lost is null ? null : $"shard {lost}";
         return string.Join(
             Environment.NewLine,
-            $"(1) forward: correct images/elasticsearch for {view.Goal.Slots[slot].Version}, then {Advice.Deploy}; {name} is "
-                + "taken up first, no other slot is touched before it is back",
-            "(2) back, if the new version failed before it opened the data: configure the earlier version again, then "
+            $"(1) fix forward: correct images/elasticsearch for {view.Goal.Slots[slot].Version}, then run {Advice.Deploy}; {name} is "
+                + "restarted first, and no other slot is touched until it has rejoined",
+            "(2) roll back, if the new version failed before it opened the data: configure the earlier version again, then run "
                 + $"{Advice.Rollback.With("--allow-versions", "downgrade")}; Elasticsearch itself refuses data that is too new",
             onlyThere is not null
                 ? $"(3) wipe and rebuild is NOT safe now: {onlyThere} has no started copy outside {name}"
-                : $"(3) wipe and rebuild: every shard has a started copy outside {name}: "
+                : $"(3) wipe and rebuild the slot, since every shard has a started copy outside {name}: "
                     + Advice.To("WipeSlot").With("--slot-to-wipe", name),
-            "(4) restore the snapshot taken before the roll, without the writes since: deploy the earlier version as a second cluster "
-                + $"with the profile {second}, then "
+            "(4) restore the snapshot taken before the roll, which lacks all later writes: deploy the earlier version as a second cluster "
+                + $"with a profile named {second}, then run "
                 + Advice.To("RestoreData").With("--profile", second).With("--restore-from", view.Goal.ClusterName)
                     .With("--restore-snapshot", $"quorum-before-{view.Goal.Slots[slot].Version}"));
     }

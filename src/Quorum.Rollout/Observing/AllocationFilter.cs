@@ -5,11 +5,11 @@ using System.Text;
 namespace Quorum.Rollout.Observing;
 
 /// <summary>The <c>node.attr</c> settings that a slot gets with its next revision.</summary>
-/// <param name="Values">The values by name. A value is null when only the node can fill it in.</param>
+/// <param name="Values">The attribute values by name. A value is null if it is only known once the node runs.</param>
 /// <param name="AreAll">True when nothing else in the image can set an attribute.</param>
 internal sealed record PlannedAttributes(IReadOnlyDictionary<string, string?> Values, bool AreAll)
 {
-    /// <summary>Adds a node group's attributes. The task definition wins over <c>elasticsearch.yml</c>.</summary>
+    /// <summary>Adds a node group's attributes. The task definition overrides <c>elasticsearch.yml</c>.</summary>
     public PlannedAttributes With(IReadOnlyDictionary<string, string> group)
     {
         var values = Values.ToDictionary();
@@ -50,7 +50,7 @@ internal sealed class AllocationFilter
         Admits(attribute => attribute == "_name" ? null : ValueOf(node, attribute));
 
     /// <summary>
-    /// Returns whether the filter will admit the slot as planned. A value that is not known yet passes.
+    /// Returns whether the filter will admit the slot with its next revision. A rule about an unknown value counts as met.
     /// </summary>
     /// <param name="node">Null while the slot has no node.</param>
     public bool Admits(RollSlot slot, NodeView? node) => Admits(attribute => attribute switch

@@ -38,7 +38,7 @@ public sealed record InstanceSnapshot(DateTimeOffset At, ImmutableArray<Immutabl
         var instance = BehindOf(slot, goal);
         return goal.Slots[slot].Unwanted is { } unwanted && unwanted.Id == instance?.Id
             ? $"{unwanted.Id} {unwanted.Why}"
-            : $"{instance?.Id} is of {instance?.From}";
+            : $"{instance?.Id} was launched from {instance?.From}";
     }
 
     /// <summary>The slot's only instance; null when there is none, or several.</summary>

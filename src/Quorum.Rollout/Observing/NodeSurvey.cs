@@ -1,23 +1,20 @@
 namespace Quorum.Rollout.Observing;
 
-/// <summary>What one node says of itself, without asking a master.</summary>
-/// <param name="Node">The node's number among the nodes that may be asked.</param>
-/// <param name="Knows">
-/// The number of nodes in its own copy of the cluster state. A node that has not joined since it started knows only
-/// itself.
-/// </param>
+/// <summary>What one node reports about itself, without contacting the master.</summary>
+/// <param name="Node">The node's index among the nodes that can be queried.</param>
+/// <param name="Knows">The number of nodes in this node's copy of the cluster state. It is 1 until the node has joined.</param>
 internal sealed record NodeAnswer(int Node, string? ClusterUuid = null, bool HasMaster = false, int Knows = 0)
 {
-    /// <summary>Says why the node gave no information. It is null when the node did.</summary>
+    /// <summary>Why the query of this node failed, or null if it succeeded.</summary>
     public string? Trouble { get; init; }
 
-    /// <summary>The node answered 401. Every node without the cluster state does so, whatever the password.</summary>
+    /// <summary>True if the node returned 401. A node without the cluster state does so even for the correct password.</summary>
     public bool RefusesLogin { get; init; }
 }
 
-/// <summary>Finds the node that may speak for the cluster, because each node answers only for itself.</summary>
-/// <param name="Nodes">The number of nodes that may be asked.</param>
-/// <param name="Answers">The answers of the nodes that were asked.</param>
+/// <summary>Finds a node whose view represents the cluster, because each node reports only its own view.</summary>
+/// <param name="Nodes">The number of nodes that can be queried.</param>
+/// <param name="Answers">The responses of the nodes that were queried.</param>
 internal sealed record NodeSurvey(int Nodes, IReadOnlyList<NodeAnswer> Answers)
 {
     /// <summary>
@@ -33,20 +30,19 @@ internal sealed record NodeSurvey(int Nodes, IReadOnlyList<NodeAnswer> Answers)
         }
     }
 
-    /// <summary>No further answer can show a larger cluster.</summary>
+    /// <summary>True when a cluster with a majority of the nodes was found, so the other nodes need not be queried.</summary>
     public bool IsSettled => Member?.Knows * 2 > Nodes;
 
     /// <summary>
-    /// True when the password is wrong. A node that refuses it does not say whether it has a master, so most nodes must
-    /// refuse it, and no node with the cluster state may accept it. A node without that state accepts the first
-    /// password of <c>elastic</c> for ever.
+    /// True when the password is wrong: most nodes reject it, and no node with the cluster state accepts it. One rejection is not enough,
+    /// because that node may only lack a master. A node without the cluster state always accepts the initial password of <c>elastic</c>.
     /// </summary>
     public bool RefusesLogin =>
         Member is null
         && Answers.Count(answer => answer.RefusesLogin) * 2 > Nodes
         && Answers.All(answer => answer.Knows <= 1);
 
-    /// <summary>Says why no node speaks for the cluster. It is null when there is a <see cref="Member"/>.</summary>
+    /// <summary>Why the cluster is unreachable, or null when there is a <see cref="Member"/>.</summary>
     public string? WhyAway
     {
         get
@@ -57,8 +53,8 @@ internal sealed record NodeSurvey(int Nodes, IReadOnlyList<NodeAnswer> Answers)
             var troubled = Answers.FirstOrDefault(answer => answer.Trouble is not null);
             var why = troubled is null ? "" : $" ({troubled.Trouble})";
             return answering == 0
-                ? $"none of {Nodes} nodes answers{why}"
-                : $"there is no elected master: {answering} of {Nodes} nodes answer, and none knows one{why}";
+                ? $"none of {Nodes} nodes responds{why}"
+                : $"there is no elected master: {answering} of {Nodes} nodes respond, and none of them reports a master{why}";
         }
     }
 }

@@ -13,25 +13,25 @@ internal static class DecisionText
         {
             DecisionKind.Create => $"create the services of {slots}",
             DecisionKind.OpenSet => $"next set: {slots} ({ReasonForSet(decision.Slots, observation, goal)})",
-            DecisionKind.Prepare => $"keep copies of {slots} from being rebuilt elsewhere ({Suppression(observation, policy)})",
+            DecisionKind.Prepare => $"keep the shard copies on {slots} from being rebuilt elsewhere ({Suppression(observation, policy)})",
             DecisionKind.Stop when Rules.WorkRules.CutsASnapshot(observation.Cluster, decision.Slots) =>
                 $"stop {slots}, although a running snapshot will then lack shards",
             DecisionKind.Stop => $"stop {slots}",
             DecisionKind.Replace => $"replace {Replaced(decision.Slots, observation, goal)}",
-            DecisionKind.Start => $"start {slots}{(why.Length > 0 ? $" whenever its instance comes: {why}" : "")}",
-            DecisionKind.Unsuppress => $"let copies move again{(slots.Length == 0 ? "" : $": records of {slots} deleted")}",
-            DecisionKind.Retry => $"try again the copies that failed to start{(slots.Length == 0 ? "" : $" on {slots}")}",
+            DecisionKind.Start => $"start {slots}{(why.Length > 0 ? $" as soon as its instance is ready: {why}" : "")}",
+            DecisionKind.Unsuppress => $"let shards move again{(slots.Length == 0 ? "" : $": delete the restart records of {slots}")}",
+            DecisionKind.Retry => $"retry the shard copies that failed to start{(slots.Length == 0 ? "" : $" on {slots}")}",
             DecisionKind.CancelMoves when observation.Memory.BytesLeft is null =>
-                $"cancel moves to {slots}, so that no shard has its only copy on a node that is stopping",
-            DecisionKind.CancelMoves => $"cancel long moves to {slots}, so that missing copies return first",
-            DecisionKind.DrainEarly => $"take {slots} out of the load balancer while the last set recovers",
+                $"cancel shard moves to {slots}, so that no shard has its only copy on a node that is stopping",
+            DecisionKind.CancelMoves => $"cancel long shard moves to {slots}, so that missing copies recover first",
+            DecisionKind.DrainEarly => $"take {slots} out of the load balancer while the previous set recovers",
             DecisionKind.PutBack => $"put {slots} back into the load balancer, because the restart must wait",
-            DecisionKind.ReleaseSet => $"give up the set {slots}: {why}",
-            DecisionKind.CloseSet => $"{slots} back, recovered",
-            DecisionKind.MarkBootstrapped => "the cluster has formed: note it, so that no empty node ever forms a second one",
-            DecisionKind.TurnBack => $"{why}: same Elasticsearch version, going back to the earlier revision of "
-                + $"{goal.Names(observation.Record.TouchedSlots)} in reverse order",
-            DecisionKind.Complete => decision.Slots.IsEmpty ? "every slot runs its revision" : $"completed: {slots}",
+            DecisionKind.ReleaseSet => $"cancel the restart of {slots} for now: {why}",
+            DecisionKind.CloseSet => $"{slots} rejoined and recovered",
+            DecisionKind.MarkBootstrapped => "record that the cluster has formed, so that an empty node never forms a second cluster",
+            DecisionKind.TurnBack => $"{why}; the Elasticsearch version is unchanged, so Quorum rolls back "
+                + $"{goal.Names(observation.Record.TouchedSlots)} to the previous revision, in reverse order",
+            DecisionKind.Complete => decision.Slots.IsEmpty ? "every slot runs its target revision" : $"completed: {slots}",
             DecisionKind.RolledBack => $"rolled back: {slots}",
             DecisionKind.Halt => $"halted by {decision.Why?.Name}: {why}",
             DecisionKind.Superseded => $"superseded: {why}",
@@ -41,18 +41,18 @@ internal static class DecisionText
 
     private static string Waiting(Decision decision, string slots, string why, Policy policy) => decision.For switch
     {
-        WaitFor.TaskStopped => $"waiting for {slots} to be STOPPED (SIGTERM, then {Words.Span(policy.StopTimeout)})",
+        WaitFor.TaskStopped => $"waiting for {slots} to be STOPPED (SIGTERM, then SIGKILL after {Words.Span(policy.StopTimeout)})",
         WaitFor.Join => $"waiting for {slots} to join{(why.Length > 0 ? $": {why}" : "")}",
         WaitFor.Instance => $"waiting for a new instance of {slots}: {why}",
         WaitFor.Formation => $"waiting for {slots} to form the cluster",
-        WaitFor.Settling => "waiting for ECS to answer with what was written last",
-        WaitFor.Soak => $"canary {slots}: its process must run for {Words.Span(policy.CanarySoak)}",
+        WaitFor.Settling => "waiting for ECS to show the latest change",
+        WaitFor.Soak => $"waiting until canary {slots} has run for {Words.Span(policy.CanarySoak)}",
         WaitFor.Balancer => $"waiting until the load balancer sends {slots} no more connections",
         WaitFor.BackInBalancer => "waiting until the load balancer uses every slot again",
-        WaitFor.WholeZone => $"waiting a little, so that more slots than {slots} can restart together: {why}",
+        WaitFor.WholeZone => $"waiting briefly, so that more slots can restart together with {slots}: {why}",
         WaitFor.Recovery => $"waiting for recovery: {why}",
-        WaitFor.Rule => $"waiting by rule {decision.Why?.Name}: {why}",
-        WaitFor.Reading when why.Length == 0 => "reading again",
+        WaitFor.Rule => $"waiting because of rule {decision.Why?.Name}: {why}",
+        WaitFor.Reading when why.Length == 0 => "reading the current state again",
         _ => $"waiting: {why}",
     };
 
@@ -74,10 +74,10 @@ internal static class DecisionText
     {
         if (set.IsEmpty) return "";
         var (slot, record, cluster) = (goal.Slots[set.First], observation.Record, observation.Cluster);
-        if (record.Direction == RollDirection.Back) return "a rollback takes the sets in reverse";
-        if (cluster.Unread is null && !cluster.Joined.Overlaps(set)) return "out of the cluster already: nothing to lose";
+        if (record.Direction == RollDirection.Back) return "a rollback restarts the slots in reverse order";
+        if (cluster.Unread is null && !cluster.Joined.Overlaps(set)) return "already out of the cluster, so a restart adds no risk";
         var isVersionChange = record.ChangesVersion(goal);
-        if (isVersionChange && slot.Phase == RollPhase.MasterEligible) return "a new version: master-eligible slots go last and one by one";
+        if (isVersionChange && slot.Phase == RollPhase.MasterEligible) return "in an upgrade, master-eligible slots go last and one by one";
         if (record.SetsDone == 0 && set.Count == 1) return "one slot goes first, so that a bad change stops there";
         var what = isVersionChange ? $"{slot.Phase.Words()}, zone {slot.Zone}" : $"zone {slot.Zone}";
         var last = set.Contains(cluster.ElectedMaster) ? "; the elected master's zone is last" : "";

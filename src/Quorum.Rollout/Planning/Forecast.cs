@@ -40,12 +40,12 @@ public sealed record RollForecast(
     {
         var parts = new List<string>(3);
         if (DataSets > 0) parts.Add($"{Words.Count(DataSets, "set")} with data × {Words.Span(PerDataSet)}");
-        if (OtherSets > 0) parts.Add($"{Words.Count(OtherSets, "set")} without × {Words.Span(PerOtherSet)}");
+        if (OtherSets > 0) parts.Add($"{Words.Count(OtherSets, "set")} without data × {Words.Span(PerOtherSet)}");
         var source = Source switch
         {
             ForecastSource.ThisRoll => "measured in this roll",
-            ForecastSource.LastRoll => "as the last roll took",
-            _ => "assumed, nothing is measured yet",
+            ForecastSource.LastRoll => "measured in the last roll",
+            _ => "a default estimate, nothing is measured yet",
         };
         return $"{Short}: {string.Join(" + ", parts)} ({source})";
     }

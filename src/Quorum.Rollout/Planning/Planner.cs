@@ -37,30 +37,30 @@ public sealed class Planner
         {
             // What somebody stopped is set to the target revision already, so nothing else in the plan would name it.
             Add("start", _view.Stopped,
-                "stopped: the desired count is 0 and no task runs; started before anything else, with the target revision");
+                "stopped (the desired count is 0 and no task runs), so it is started first, with the target revision");
             Add("start", _view.Stopping,
-                "being stopped: the desired count is 0 and the task not STOPPED yet; then started with the target revision");
+                "being stopped (the desired count is 0); once its task is STOPPED, it is started with the target revision");
             Add("await", _view.Starting.Where(slot => _view.Ecs.Slots[slot].LiveTasks == 0),
-                "no task runs though the desired count is 1: ECS starts one, and the roll continues when its node is back");
+                "no task runs although the desired count is 1; ECS starts a task, and the roll continues when the node has rejoined");
         }
         Add("replace", withoutInstance,
-            "stopped: its instance is replaced, or the next one awaited, and the slot started on it, before anything else");
-        if (!isFormed) Add("create", _view.Missing, "first deployment: there is no data yet, all slots start at once and form the cluster");
+            "stopped, so the slot first gets its new instance and is then started on that instance");
+        if (!isFormed) Add("create", _view.Missing, "first deployment: there is no data yet, so all slots start at once");
         if (isFormed && !_view.IsVersionChange) AddNewSlots();
         if (isFormed) AddRestarts(areSomeStartedFirst: !(_view.Stopped | withoutInstance).IsEmpty);
         if (isFormed && _view.IsVersionChange) AddNewSlots();
         if (_steps.Count > 0) return;
         var held = _view.AllocationIsOurs ? _view.Goal.Data : _view.OurRecords;
-        Add("tidy", held, "an interrupted roll still keeps their copies from moving; nothing is restarted");
+        Add("tidy", held, "remove the allocation restrictions that an interrupted roll left on these slots; nothing is restarted");
     }
 
-    private void AddNewSlots() => Add("create", _view.Missing, "new slots: they hold nothing yet");
+    private void AddNewSlots() => Add("create", _view.Missing, "new slots: they hold no data yet");
 
     private void AddRestarts(bool areSomeStartedFirst)
     {
         var (goal, policy, record) = (_view.Goal, _view.Policy, _view.Record);
         var repair = _view.Outdated & _view.OutOfCluster;
-        Add("repair", repair, "out of the cluster already: nothing to lose");
+        Add("repair", repair, "already out of the cluster, so a restart adds no risk");
         // What is brought back first takes the canary's place.
         if (!repair.IsEmpty || areSomeStartedFirst) record = record with { SetsDone = Math.Max(1, record.SetsDone) };
         // For the plan only: a blocked step is shown with its reason, and the plan goes on behind it.

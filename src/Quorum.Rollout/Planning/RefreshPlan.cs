@@ -28,8 +28,8 @@ public sealed record RefreshPlan(ImmutableArray<string> Outdated, ImmutableArray
     {
         var text = new StringBuilder();
         foreach (var line in Outdated) text.Append(line).Append('\n');
-        if (Outdated.IsEmpty && Unknown.IsEmpty) text.Append("every instance is of its launch template's newest version\n");
-        if (!Unknown.IsEmpty) text.Append($"not started from a launch template, and left alone: {string.Join(", ", Unknown)}\n");
+        if (Outdated.IsEmpty && Unknown.IsEmpty) text.Append("every instance uses its launch template's newest version\n");
+        if (!Unknown.IsEmpty) text.Append($"skipping instances not started from a launch template: {string.Join(", ", Unknown)}\n");
         return Roll.NothingToDo ? text.ToString() : text.Append(Roll).ToString();
     }
 }

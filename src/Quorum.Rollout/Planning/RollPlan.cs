@@ -28,7 +28,7 @@ public sealed record RollPlan(ImmutableArray<PlannedStep> Steps, ImmutableArray<
             var step = Steps[number - 1];
             text.Append($"{number,3}. {step.What} {string.Join(", ", step.Slots)}\n     why: {step.Why}\n");
             if (step.Blocked is { } blocked)
-                text.Append($"     blocked now by {blocked.Name}: {blocked.Text}\n     way out: {blocked.WayOut}\n");
+                text.Append($"     blocked now by {blocked.Name}: {blocked.Text}\n     next step: {blocked.WayOut}\n");
         }
         if (Forecast is not null) text.Append($"takes {Forecast}\n");
         if (!Overrides.IsEmpty) text.Append($"rules switched off: {string.Join(", ", Overrides)}\n");

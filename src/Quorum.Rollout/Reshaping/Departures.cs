@@ -3,8 +3,8 @@ using static Quorum.Rollout.Reshaping.ReshapeDecider;
 namespace Quorum.Rollout.Reshaping;
 
 /// <summary>
-/// Decides how slots depart. A slot gives up its copies and then its vote. Only then is it stopped, or restarted with
-/// other roles.
+/// Decides how slots leave the cluster or change roles. A slot is first drained of its shards and then removed from the voting
+/// configuration. Only then is it stopped, or restarted with its new roles.
 /// </summary>
 internal static class Departures
 {
@@ -18,8 +18,8 @@ internal static class Departures
     }
 
     /// <summary>
-    /// Replaces the remove record of a slot that holds copies with the filter. Releases up to 1.3.0 drained by such records.
-    /// This comes before any roll, which might wait for a snapshot that a record has paused.
+    /// Switches a drain from shutdown records of type <c>remove</c>, which releases up to 1.3.0 used, to the allocation filter. This must
+    /// happen before any roll, because such a record pauses snapshots and a roll waits for snapshots.
     /// </summary>
     public static ReshapeDecision? RecordsPauseSnapshots(ReshapeView view)
     {
@@ -67,8 +67,8 @@ internal static class Departures
     }
 
     /// <summary>
-    /// Drains the slots by the allocation filter until the shard table shows them empty. Each leaving slot then gets its
-    /// remove record.
+    /// Drains the slots with the allocation filter until the shard table shows them empty. Each leaving slot then gets a shutdown record of
+    /// type <c>remove</c>.
     /// </summary>
     private static ReshapeDecision? Drain(ReshapeView view, SlotSet slots)
     {

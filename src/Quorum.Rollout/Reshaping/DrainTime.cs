@@ -1,19 +1,19 @@
 namespace Quorum.Rollout.Reshaping;
 
-/// <summary>Estimates how long a drain takes. Elasticsearch limits the bytes that each node sends or takes in a second.</summary>
+/// <summary>Estimates how long a drain takes, based on the recovery rate limit of each node.</summary>
 internal static class DrainTime
 {
-    /// <summary>A shorter drain is not worth a figure.</summary>
+    /// <summary>No estimate is shown for a drain that is shorter than this.</summary>
     private const double LeastSeconds = 120;
 
-    /// <returns>Null when the drain is short, or a rate is not known.</returns>
+    /// <returns>Null when the drain is short, or a node's recovery rate is unknown.</returns>
     public static double? SecondsOf(ReshapeView view, SlotSet slots)
     {
         var nodes = view.Cluster.Nodes;
         var rates = slots.AsEnumerable().Select(slot => nodes[slot]?.CopyRate).ToList();
         if (rates.Count == 0 || rates.Contains(null)) return null;
 
-        // A slot that has not started yet is taken to be as fast as the slowest one that it replaces.
+        // Assume that a slot that has not started yet is as fast as the slowest slot that is being drained.
         var slowest = rates.Min()!.Value;
         var tiers = slots.AsEnumerable().Aggregate(SlotRoles.None, (all, slot) => all | nodes[slot]!.Roles) & SlotRoles.AnyData;
         var takers = view.Declared.Serving((tiers & SlotRoles.Data) != 0 ? SlotRoles.AnyData : tiers | SlotRoles.Data) - slots;

@@ -28,8 +28,8 @@ internal static class InnerRoll
     }
 
     /// <summary>
-    /// Objects to a stop when a slot has its copies or its vote again. A roll may wait long for its rules, and both
-    /// come back if somebody removes our marks meanwhile.
+    /// Blocks a stop if the slot holds shards or votes again. That can happen if somebody removes Quorum's allocation filter or voting
+    /// exclusion while the roll is waiting.
     /// </summary>
     public static Finding? AgainstStop(ReshapeView view, Goal goal, Observation now, SlotSet set)
     {
@@ -51,8 +51,8 @@ internal static class InnerRoll
     }
 
     /// <summary>
-    /// Checks that the roll's nodes stopped gracefully. A roll checks this before its next set, but in a reshaping the
-    /// next set belongs to another roll.
+    /// Checks that a finished roll stopped its nodes gracefully. A roll normally checks this before it stops more slots, but in a reshaping
+    /// the next slots are stopped by a separate roll.
     /// </summary>
     public static Finding? BadStopIn(RollResult roll) =>
         AllRules.GracefulStop.Check(new RollView(roll.Last, roll.Goal, roll.Policy), SlotSet.Empty);
@@ -61,9 +61,9 @@ internal static class InnerRoll
         world with { Elasticsearch = new Unmarked(world.Elasticsearch, shape.Goal.NamesOf(shape.Leaving)) };
 
     /// <summary>
-    /// Returns the changing slots that get the declared revision at once. That is all of them when there never was a
-    /// cluster. Otherwise it is those whose revision does not start, because they would wait for their turn for ever,
-    /// unless the slot's vote is needed or its volume may hold shards that its new roles do not allow.
+    /// Returns the slots that get their new roles immediately. If the cluster never formed, all changing slots do. Otherwise only slots
+    /// that fail to start do, because their turn would never come. Such a slot still waits if its vote is needed, or if its volume may hold
+    /// shards that its new roles do not allow.
     /// </summary>
     private static SlotSet WithNothingToGiveUp(ReshapeView view, RollRecord? last)
     {
@@ -107,7 +107,7 @@ internal static class InnerRoll
         return new(planned.Name, planned.Zone, view.Present[slot], Target: null, Digest: "", version);
     }
 
-    /// <summary>Shows a roll the cluster without the marks of the reshaping.</summary>
+    /// <summary>Hides the reshaping's own filters, shutdown records and voting exclusions from a roll.</summary>
     private sealed class Unmarked(IElasticsearchPort port, IReadOnlyList<string> leaving) : IElasticsearchPort
     {
         public async ValueTask<ClusterSnapshot> ReadAsync(Goal goal, EcsSnapshot ecs, CancellationToken cancellation)

@@ -1,15 +1,16 @@
 namespace Quorum.Rollout.Reshaping;
 
 /// <summary>
-/// Follows the shards whose files may still be on a drained slot. A node deletes them only once no copy of that shard is moving, and it
-/// does not start on them without a data role.
+/// Tracks the shards whose files may still be on a drained slot. A node deletes these files only once no copy of the shard is moving, and a
+/// node without a data role refuses to start while it has shard files.
 /// </summary>
 /// <param name="withoutData">The slots that stay, and are declared without a data role.</param>
 internal sealed class LeftFiles(SlotSet withoutData)
 {
     private readonly Dictionary<int, HashSet<(string Index, int Number)>> _followed = [];
 
-    /// <returns>By slot: a shard that has not rested since it was there. Slots without one are left out.</returns>
+    /// <returns>For each slot, a shard that has been moving ever since it was on that slot. Slots without such a shard are
+    /// omitted.</returns>
     public Dictionary<int, ShardView> Note(ClusterSnapshot cluster)
     {
         var found = new Dictionary<int, ShardView>();
@@ -26,7 +27,7 @@ internal sealed class LeftFiles(SlotSet withoutData)
         return found;
     }
 
-    /// <summary>At the first look, any shard may be one that an earlier run has drained.</summary>
+    /// <summary>Returns true for every shard at the first poll, because an earlier run may have drained it from the slot.</summary>
     private bool MayHaveBeenOn(int slot, ShardView shard) =>
         !_followed.TryGetValue(slot, out var shards) || shards.Contains((shard.Index, shard.Number));
 }

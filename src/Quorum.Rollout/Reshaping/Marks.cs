@@ -4,9 +4,9 @@ using System.IO.Enumeration;
 namespace Quorum.Rollout.Reshaping;
 
 /// <summary>
-/// Reads the marks that a reshaping sets in the cluster: remove records, names in the allocation filter and voting
-/// exclusions. Each mark says that it is ours, so any later run can take it back without a stored record. Filters and
-/// exclusions have no field for a reason, so each of our names there comes with a signed twin that matches no node.
+/// Reads the marks that a reshaping sets in the cluster: shutdown records of type <c>remove</c>, names in the allocation filter, and voting
+/// exclusions. Each mark identifies Quorum as its owner, so a later run can remove it without stored state. Filters and exclusions have no
+/// reason field, so Quorum adds a second name that ends in <c>.by-quorum</c> and matches no node.
 /// </summary>
 internal sealed class Marks
 {
@@ -49,12 +49,12 @@ internal sealed class Marks
     public static bool IsOurs(ShutdownRecord record) =>
         record.Reason.StartsWith(ReasonPrefix, StringComparison.Ordinal);
 
-    /// <summary>Returns the slots that we put into a filter or among the voting exclusions.</summary>
+    /// <summary>Returns the slot names that Quorum added to a filter or to the voting exclusions.</summary>
     public static IEnumerable<string> Ours(IEnumerable<string> names) => names
         .Where(name => name.EndsWith(Signature, StringComparison.Ordinal))
         .Select(name => name[..^Signature.Length]);
 
-    /// <summary>Returns a filter that keeps other people's names and has exactly these slots as ours.</summary>
+    /// <summary>Returns a filter in which these slots replace Quorum's entries. Entries that others added are kept.</summary>
     public IReadOnlyList<string> FilterOf(SlotSet slots) =>
         [.. Theirs(_filter), .. _goal.NamesOf(slots).SelectMany(Signed)];
 
@@ -70,8 +70,8 @@ internal sealed class Marks
     public bool ExcludesBeyond(SlotSet slots) => Ours(_cluster.VotingExclusions).Any(name => IsBeyond(slots, name));
 
     /// <summary>
-    /// Returns the cluster as a roll should see it. Our marks, and anybody's filter on a leaving slot, are hidden
-    /// because they are not leftovers.
+    /// Returns the cluster state without Quorum's marks and without any filter on a leaving slot. A roll would otherwise mistake them for
+    /// leftover settings and halt.
     /// </summary>
     public ClusterSnapshot Hidden(IReadOnlyList<string> leaving)
     {

@@ -2,7 +2,7 @@ using static Quorum.Rollout.Reshaping.ReshapeDecider;
 
 namespace Quorum.Rollout.Reshaping;
 
-/// <summary>Decides the cases that come before any slot gives up its copies or its vote.</summary>
+/// <summary>Decides the steps that come before any slot is drained or excluded from voting.</summary>
 internal static class Preparation
 {
     public static ReshapeDecision? EcsIsUnreadable(ReshapeView view)
@@ -22,8 +22,8 @@ internal static class Preparation
     }
 
     /// <summary>
-    /// Starts needed slots that ECS does not start by itself. Even a leaving slot comes back when the cluster may
-    /// depend on it.
+    /// Starts slots that the cluster needs and that ECS does not start by itself. This includes a leaving slot if the cluster may depend on
+    /// it.
     /// </summary>
     public static ReshapeDecision? SlotsThatAreDownAreNeeded(ReshapeView view)
     {
@@ -57,7 +57,7 @@ internal static class Preparation
     {
         if (!view.Slots.ClusterRead) return view.Present.Serving(SlotRoles.Master);
 
-        // Until the roles have changed, a missing replica may have no other place.
+        // Until the roles have changed, a leaving slot may be the only node that can hold a missing replica.
         var health = view.Cluster.Health;
         var lacksCopies = health == HealthStatus.Red || (health == HealthStatus.Yellow && !view.Changing.IsEmpty);
         return lacksCopies ? view.Shape.Leaving & view.Present.Serving(SlotRoles.AnyData) : SlotSet.Empty;
@@ -66,6 +66,6 @@ internal static class Preparation
     private static bool StaysDown(ReshapeView view, int slot) =>
         view.Slots.Stopped.Contains(slot) || view.Slots.Ecs.Slots[slot].Rollout == RolloutState.Failed;
 
-    /// <summary>Returns true when there never was a cluster, or when a person said that it is down.</summary>
+    /// <summary>Returns true when the cluster never formed, or when the user has confirmed that it is down.</summary>
     private static bool IsRolledBlindly(ReshapeView view) => view.Slots.Bootstrapped is null || view.Policy.EcsAlone;
 }

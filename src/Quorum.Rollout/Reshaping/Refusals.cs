@@ -27,12 +27,12 @@ internal static class Refusals
     }
 
     /// <summary>
-    /// Refuses a new version together with a new shape. No copy moves to an older node, so the copies could not return
-    /// to the slots that were drained.
+    /// Refuses a version change while slots leave or change roles. Elasticsearch moves no shard to an older node, so shards could not
+    /// return to the drained slots.
     /// </summary>
     private static IEnumerable<Finding> VersionChangesToo(ReshapeView view)
     {
-        // Slots that are down for good must not keep an upgrade from being finished.
+        // Slots that are permanently down must not prevent an upgrade from finishing.
         if (view.Changing.IsEmpty && !view.ToStop.Overlaps(view.Cluster.Joined)) yield break;
 
         var wanted = view.Shape.Declared.Slots[0].Version;
@@ -44,11 +44,11 @@ internal static class Refusals
         yield return VersionAndShape($"{other.Version}", $"{wanted}", view.Goal.Names(view.Changing | view.ToStop));
     }
 
-    /// <param name="slots">The names of those that leave or change their roles.</param>
+    /// <param name="slots">The names of the slots that leave or change their roles.</param>
     public static Finding VersionAndShape(string from, string to, string slots) => new(
         "version-and-shape",
-        $"Elasticsearch would go from {from} to {to} while slots leave or change their roles: {slots}",
-        "make it two deployments: first the version with the slots as they are, then the slots");
+        $"one deployment cannot both change Elasticsearch from {from} to {to} and remove slots or change their roles: {slots}",
+        "use two deployments: first change only the version, then change the slots");
 
     private static IEnumerable<Finding> TooFewMasters(ReshapeView view)
     {
@@ -59,8 +59,8 @@ internal static class Refusals
 
         yield return new(
             rule,
-            $"{Count(masters, "master")} would be left without {view.Goal.Names(view.LosingVote)}, "
-                + "and it takes three to survive a failure",
+            $"without {view.Goal.Names(view.LosingVote)}, only {Count(masters, "master")} would be left, "
+                + "but a cluster needs three to survive a failure",
             $"declare a master in each of three zones; {OrSkip(rule)}");
     }
 
@@ -85,18 +85,16 @@ internal static class Refusals
         var keep = $"keep a group with the role {name}";
 
         var first = shards.FirstOrDefault();
-        if (first is null) return new("tier-last-node", $"{loss}, and new indices need one", keep);
+        if (first is null) return new("tier-last-node", $"{loss}, but new indices need a node in this tier", keep);
 
         return new(
             "tier-vanishes",
-            $"{loss}, and holds {Size(shards.Sum(Room.BytesOf))} of {Room.Indices(shards)}",
+            $"{loss}, but still holds {Size(shards.Sum(Room.BytesOf))} of {Room.Indices(shards)}",
             $"{keep}, or first move each index to a tier that stays: PUT /{first.Index}/_settings "
                 + """{"index.routing.allocation.include._tier_preference":"data_hot"}""");
     }
 
-    /// <summary>
-    /// Checks that the data fits at the end, and also on the way, while a slot that changes its roles is empty.
-    /// </summary>
+    /// <summary>Checks that the data fits in the final cluster, and also while each slot is drained to change its roles.</summary>
     private static IEnumerable<Finding> DataHasNoPlace(ReshapeView view)
     {
         var found = new Room(view, view.Present, view.Declared, SlotSet.Empty).Lacks();

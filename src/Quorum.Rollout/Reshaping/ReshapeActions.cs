@@ -2,9 +2,7 @@ using Quorum.Rollout.Driving;
 
 namespace Quorum.Rollout.Reshaping;
 
-/// <summary>
-/// Observes the cluster, carries out decisions and keeps the memory of one run. Safety does not depend on that memory.
-/// </summary>
+/// <summary>Observes the cluster, executes decisions and keeps the in-memory state of one run. Losing that state is safe.</summary>
 internal sealed class ReshapeActions(Shape shape, RollWorld world, IReshapePort port, Policy policy)
 {
     private readonly HashSet<ReshapeKind> _done = [];
@@ -24,7 +22,7 @@ internal sealed class ReshapeActions(Shape shape, RollWorld world, IReshapePort 
     public TimeSpan SinceProgress => world.Clock.Now - _memory.LastActionAt;
 
     /// <summary>
-    /// Returns true when the action was also the last one: it had no effect, or its effect is not visible yet.
+    /// Returns true when the decision repeats the previous action, which means that the action has had no visible effect yet.
     /// </summary>
     public bool Repeats(ReshapeDecision decision) => _lastAction == (decision.Kind, decision.Slots);
 
@@ -71,7 +69,7 @@ internal sealed class ReshapeActions(Shape shape, RollWorld world, IReshapePort 
 
         if (decision.Kind == ReshapeKind.Revive)
         {
-            // Our writes are out of date, because the roll has written to the services since.
+            // Forget our earlier service updates, because the roll has updated the services again.
             _memory = _memory with { Writes = [] };
         }
         else
@@ -109,14 +107,14 @@ internal sealed class ReshapeActions(Shape shape, RollWorld world, IReshapePort 
         if (copies == 0) Pace = new(Pace.Bytes + drain.Bytes, Pace.Took + (now - drain.Since));
     }
 
-    /// <summary>A process that was paused must observe again, because another runner may have taken the lock.</summary>
+    /// <summary>Throws if the observation is too old. The process may have been paused, and another run may have taken the lock.</summary>
     private void ThrowIfStale(ReshapeView view)
     {
         var age = world.Clock.Now - view.Slots.Ecs.At;
         if (age > policy.MaxReadAge || world.Clock.Now - view.Slots.Now > policy.Lock.Expiry / 2)
         {
             throw new TransientPortException(
-                $"{age.TotalSeconds:0} s passed between the look and its call: looking again");
+                $"the cluster state was read {age.TotalSeconds:0} s ago and may be outdated: reading it again");
         }
     }
 
@@ -179,7 +177,7 @@ internal sealed class ReshapeActions(Shape shape, RollWorld world, IReshapePort 
         }
         finally
         {
-            // A record may be made although its answer is lost.
+            // The shutdown record may have been created even if the response was lost.
             _memory = _memory with { PreparedAt = world.Clock.Now };
         }
     }
@@ -204,7 +202,7 @@ internal sealed class ReshapeActions(Shape shape, RollWorld world, IReshapePort 
     }
 
     /// <param name="Since">When the drain was first seen.</param>
-    /// <param name="Bytes">How much the slots held at that time.</param>
-    /// <param name="FewestCopies">The fewest copies that the slots have held since.</param>
+    /// <param name="Bytes">How many bytes the slots held when the drain was first seen.</param>
+    /// <param name="FewestCopies">The lowest number of shard copies on the slots during the drain so far.</param>
     private sealed record RunningDrain(SlotSet Slots, DateTimeOffset Since, long Bytes, int FewestCopies);
 }

@@ -11,19 +11,19 @@ internal static class ReshapeDecider
     /// <summary>The first case that applies decides, and the last one always applies.</summary>
     private static readonly Func<ReshapeView, ReshapeDecision?>[] CasesInOrder =
     [
-        // Can what was read be believed?
+        // First make sure that the observed state is reliable.
         Preparation.EcsIsUnreadable,
         Preparation.AWriteMayNotBeVisibleYet,
         Preparation.SlotsThatAreDownAreNeeded,
         Preparation.ElasticsearchIsUnreadable,
 
-        // Nothing begins that cannot end.
+        // Start no change that cannot be finished.
         Preparation.IsRefused,
         Tidying.MarksAreNoLongerNeeded,
         Departures.SlotsAreStopping,
         Departures.RecordsPauseSnapshots,
 
-        // The cluster gains before it loses.
+        // Add nodes before removing any.
         Preparation.NewSlotsJoin,
         Departures.ASlotChangesItsRoles,
         Departures.LeavingSlotsHoldCopies,
@@ -41,8 +41,8 @@ internal static class ReshapeDecider
     public static ReshapeDecision Halt(Finding why) => new(ReshapeKind.Halt) { Why = [why] };
 
     /// <summary>
-    /// Waits as long as the patience lasts, and then halts with the same finding. The budget for progress also ends
-    /// waits whose reasons alternate.
+    /// Waits until the timeout, and then halts with the same finding. A second timeout, for lack of progress, also halts a run that
+    /// alternates between different waits.
     /// </summary>
     public static ReshapeDecision Wait(ReshapeView view, Finding why, TimeSpan patience, SlotSet slots = default)
     {
@@ -59,7 +59,10 @@ internal static class ReshapeDecider
         return cannotHelp || hasWaitedTooLong || makesNoProgress ? wait with { Kind = ReshapeKind.Halt } : wait;
     }
 
-    /// <summary>A drain goes on without the run. A slot that has begun to leave is seen to its end.</summary>
+    /// <summary>
+    /// Returns a reason to halt if the run's deadline is too close. Elasticsearch continues a drain on its own, but the run never halts
+    /// while a slot is stopping.
+    /// </summary>
     private static Finding? OutOfTime(ReshapeView view, ReshapeDecision decision)
     {
         if (view.Policy.StopsAt is null || !view.Ending.IsEmpty) return null;

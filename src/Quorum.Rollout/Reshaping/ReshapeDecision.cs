@@ -9,7 +9,7 @@ public enum ReshapeKind
     /// <summary>The ordinary roll: new slots join, and slots that keep their roles get their revision.</summary>
     Roll,
 
-    /// <summary>Start slots that are down, as they are: the cluster lacks their vote or their data.</summary>
+    /// <summary>Start slots that are down with their current revision, because the cluster needs their vote or their data.</summary>
     Revive,
 
     /// <summary>Tell Elasticsearch to move every copy off the slots.</summary>
@@ -25,7 +25,7 @@ public enum ReshapeKind
     /// <summary>Delete the services of stopped slots.</summary>
     Remove,
 
-    /// <summary>Take back our remove records and filters, except those of the decision's slots.</summary>
+    /// <summary>Delete Quorum's shutdown records and allocation filters, except for the slots of this decision.</summary>
     EndDrain,
 
     ClearVotingExclusions,
@@ -34,14 +34,14 @@ public enum ReshapeKind
 
     Halt,
 
-    /// <summary>Give empty leaving slots their remove records, which take them out of the load balancer.</summary>
+    /// <summary>Create <c>remove</c> shutdown records for empty leaving slots, which takes them out of the load balancer.</summary>
     MarkForRemoval,
 }
 
 /// <summary>The next thing to do, and why.</summary>
 public sealed record ReshapeDecision(ReshapeKind Kind, SlotSet Slots = default)
 {
-    /// <summary>Holds what the run waits for, or every reason not to go on.</summary>
+    /// <summary>What the run waits for, or all reasons why it halts.</summary>
     public ImmutableArray<Finding> Why { get; init; } = [];
 
     internal WaitKey Key => new(WaitFor.Rule, Why.FirstOrDefault()?.Name);
@@ -52,16 +52,16 @@ public sealed record ReshapeDecision(ReshapeKind Kind, SlotSet Slots = default)
         return Kind switch
         {
             ReshapeKind.Roll => Slots.IsEmpty ? "bring the slots that keep their roles up to date" : $"start {names}",
-            ReshapeKind.Revive => $"start {names} again: the cluster lacks a master or a copy",
+            ReshapeKind.Revive => $"start {names} again, because the cluster lacks a master or a shard copy",
             ReshapeKind.Drain => $"drain {names}",
             ReshapeKind.MarkForRemoval => $"mark {names} for removal",
             ReshapeKind.LeaveVoting => $"take {names} out of the voting configuration",
             ReshapeKind.ChangeRoles => $"restart {names} with its new roles",
             ReshapeKind.Stop => $"stop {names}",
             ReshapeKind.Remove => $"remove {names}",
-            ReshapeKind.EndDrain => "delete the remove records and filters that are no longer needed",
+            ReshapeKind.EndDrain => "delete the shutdown records and allocation filters that are no longer needed",
             ReshapeKind.ClearVotingExclusions => "clear the voting exclusion",
-            ReshapeKind.Complete => "the cluster has its declared shape",
+            ReshapeKind.Complete => "the cluster has the declared slots and roles",
             _ => string.Join("; ", Why.Select(finding => finding.Text)),
         };
     }

@@ -3,9 +3,9 @@ using System.Collections.Immutable;
 namespace Quorum.Rollout.Reshaping;
 
 /// <summary>
-/// Observes, decides, acts and waits until the cluster has its declared shape. The driver stores nothing: if it is
-/// killed, the next run reads ECS and Elasticsearch and goes on, even towards another shape. With nothing to reshape,
-/// it does a plain roll. One instance serves one run.
+/// Observes, decides, acts and waits until the cluster has the declared slots and roles. The driver stores nothing: if it is killed, the
+/// next run reads ECS and Elasticsearch and resumes, even if the declaration has changed. If there is nothing to reshape, it performs an
+/// ordinary roll. Use one instance per run.
 /// </summary>
 public sealed class ReshapeDriver(ReshapeWorld world, Policy policy)
 {
@@ -19,7 +19,7 @@ public sealed class ReshapeDriver(ReshapeWorld world, Policy policy)
     private int _actionCount;
     private bool _hasCalledBeforeFirstStep;
 
-    /// <summary>True once this run has seen more to do than a plain roll.</summary>
+    /// <summary>True once this run has found work that an ordinary roll cannot do.</summary>
     private bool _reshapes;
 
     public async ValueTask<ReshapeResult> RunAsync(Shape shape, CancellationToken cancellation)
@@ -72,7 +72,7 @@ public sealed class ReshapeDriver(ReshapeWorld world, Policy policy)
         }
     }
 
-    /// <returns>Null while the reshaping goes on.</returns>
+    /// <returns>Null until the reshaping has finished or halted.</returns>
     private async ValueTask<ReshapeResult?> StepAsync(ReshapeView view, CancellationToken cancellation)
     {
         var decision = ReshapeDecider.Decide(view);
@@ -141,11 +141,11 @@ public sealed class ReshapeDriver(ReshapeWorld world, Policy policy)
         _rolls.Add(roll);
         _actions.Did(view, decision);
 
-        // A cluster that could not be read before the roll may still have marks of ours.
+        // If the cluster could not be read before the roll, it may still have filters or exclusions that Quorum must remove.
         var isAllDone = !_reshapes && (view.Slots.ClusterRead || view.Slots.Bootstrapped is null);
         if (isAllDone) return End(roll.End);
 
-        // After a revival that failed, the next decision says what the cluster lacks.
+        // Continue even if the needed slots failed to start, because the next decision reports what the cluster lacks.
         var goesOn = roll.End == RollEnd.Completed || decision.Kind == ReshapeKind.Revive;
         return goesOn ? null : End(roll.End);
     }
@@ -160,7 +160,7 @@ public sealed class ReshapeDriver(ReshapeWorld world, Policy policy)
         };
     }
 
-    /// <summary>Asks Elasticsearch why a drain stalls, while the marks are still set.</summary>
+    /// <summary>Requests Elasticsearch's explanation of a stalled drain, before the allocation filter is removed.</summary>
     private async ValueTask<ImmutableArray<Finding>> ExplainAsync(
         ReshapeView view, ReshapeDecision halt, CancellationToken cancellation)
     {
@@ -179,7 +179,9 @@ public sealed class ReshapeDriver(ReshapeWorld world, Policy policy)
         }
     }
 
-    /// <summary>Takes back the marks that must not outlast the run, as far as possible. The next run finds those that are left.</summary>
+    /// <summary>
+    /// Tries to remove the filters, shutdown records and exclusions that must not outlast this run. The next run finds any that remain.
+    /// </summary>
     private async ValueTask CleanUpAsync(ImmutableArray<Finding> why)
     {
         for (var tries = 0; tries < CleaningTries; tries++)

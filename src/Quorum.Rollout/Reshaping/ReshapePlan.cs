@@ -3,12 +3,12 @@ using static Quorum.Foundation.Words;
 
 namespace Quorum.Rollout.Reshaping;
 
-/// <param name="Copies">
-/// The number of copies that move off the slots in this step, by what they hold at present.
-/// </param>
+/// <param name="Copies">The number of shard copies that this step moves off the slots, based on what they hold now.</param>
 public sealed record ReshapeStep(ReshapeKind Kind, IReadOnlyList<string> Slots, int Copies, long Bytes, string Text)
 {
-    /// <summary>How long a drain takes, and the rate of its slowest node. Null for a short one, and for any other step.</summary>
+    /// <summary>
+    /// The estimated duration of a drain and the recovery rate of its slowest node. Null for short drains and for other steps.
+    /// </summary>
     internal (double Seconds, long CopyRate)? Estimate { get; init; }
 }
 
@@ -62,14 +62,14 @@ public sealed record ReshapePlan(ImmutableArray<Finding> Refusals, ImmutableArra
     private static ReshapeStep Describe(ReshapeView view, ReshapeDecision step, DrainPace last)
     {
         var (copies, bytes) = step.Kind == ReshapeKind.Drain ? view.LoadOf(step.Slots) : default;
-        var load = copies > 0 ? $": {Count(copies, "copy", "copies")}, {Size(bytes)}" : "";
+        var load = copies > 0 ? $": {Count(copies, "shard copy", "shard copies")}, {Size(bytes)}" : "";
         var estimate = copies > 0 ? EstimateOf(view, step.Slots) : null;
         var time = estimate is var (seconds, rate) ? $", about {Seconds(seconds)} at {Size(rate)}/s" : "";
         if (copies > 0 && last.IsKnown) time += $" (last time {Size(last.Bytes)} took {Span(last.Took)})";
 
         var text = step.Kind switch
         {
-            ReshapeKind.EndDrain => $"end the drain of {view.Goal.Names(step.Slots)}, which an interrupted run began",
+            ReshapeKind.EndDrain => $"cancel the drain of {view.Goal.Names(step.Slots)}, which an interrupted run began",
             ReshapeKind.ClearVotingExclusions => $"let {view.Goal.Names(step.Slots)} vote again",
             _ => step.Explain(view.Shape) + load + time,
         };

@@ -3,7 +3,7 @@ using static Quorum.Rollout.Rules.WaysOut;
 
 namespace Quorum.Rollout.Reshaping;
 
-/// <summary>Describes what a reshaping waits for. It halts with the same finding when it has waited too long.</summary>
+/// <summary>Describes what a reshaping waits for. If the wait times out, the same finding is the reason for the halt.</summary>
 internal static class ReshapeReason
 {
     public const string DrainingName = "draining";
@@ -18,7 +18,7 @@ internal static class ReshapeReason
 
     public static Finding Draining(ReshapeView view, SlotSet slots)
     {
-        var time = DrainTime.SecondsOf(view, slots) is { } seconds ? $", for about {Seconds(seconds)}" : "";
+        var time = DrainTime.SecondsOf(view, slots) is { } seconds ? $", about {Seconds(seconds)} to go" : "";
         return new(DrainingName, Left(view, slots) + time, WatchRecoveries) { AwaitsWork = true };
     }
 
@@ -28,7 +28,7 @@ internal static class ReshapeReason
         return new(
             StalledName,
             $"{Left(view, slots)}, and shard {shard} is not moving",
-            "give it a place to go, or declare the slots as they were; then run again. "
+            "make sure that another node can take the shard, or revert your change to the slots; then run again. "
                 + $"See GET /{shard.Index}/_settings and {ExplainAllocation(shard, copy.Primary)}");
     }
 
@@ -43,13 +43,13 @@ internal static class ReshapeReason
 
     public static Finding InUseAgain(string slot, bool votes) => new(
         "in-use-again",
-        $"{slot} {(votes ? "votes" : "holds copies")} again, so it cannot change its roles now",
+        $"{slot} {(votes ? "is in the voting configuration" : "holds shard copies")} again, so it cannot change its roles now",
         "check that nobody else is changing the cluster's exclusions; then run again");
 
     public static Finding Stopping(ReshapeView view, SlotSet slots) => new(
         "stopping",
-        $"not stopped yet: {view.Goal.Names(slots)}",
-        "look at the ECS agent on the slot's instance; then run again");
+        $"ECS has not finished stopping {view.Goal.Names(slots)}",
+        "check the ECS agent on the slot's instance; then run again");
 
     public static Finding? ExclusionOfOthers(ReshapeView view)
     {
@@ -59,13 +59,13 @@ internal static class ReshapeReason
         return new(
             "exclusion-of-others",
             $"somebody else excluded {List(names)} from voting, and exclusions can only be cleared all at once",
-            "when nobody needs it: DELETE /_cluster/voting_config_exclusions?wait_for_removal=false; then run again");
+            "if nobody needs the exclusions, clear them: DELETE /_cluster/voting_config_exclusions?wait_for_removal=false; then run again");
     }
 
     private static string Left(ReshapeView view, SlotSet slots)
     {
         var (copies, bytes) = view.LoadOf(slots);
         var holding = slots.Where(slot => view.Cluster.Shards.Any(shard => shard.Touches(SlotSet.Of(slot))));
-        return $"{Count(copies, "copy", "copies")} ({Size(bytes)}) left on {view.Goal.Names(holding)}";
+        return $"{Count(copies, "shard copy", "shard copies")} ({Size(bytes)}) left on {view.Goal.Names(holding)}";
     }
 }

@@ -3,14 +3,10 @@ using System.Collections.Immutable;
 namespace Quorum.Rollout.Reshaping;
 
 /// <summary>How a reshaping ended.</summary>
-/// <param name="Why">
-/// Every refusal, or the reason for the halt. It is empty when the reshaping completed, and when its last roll ended
-/// it.
-/// </param>
-/// <param name="Removed">
-/// The slots that hold nothing and have no service, so that their instances may go. It is empty unless the reshaping
-/// completed.
-/// </param>
+/// <param name="Why">All refusals, or the reason for the halt. Empty if the reshaping completed, or if it stopped because its last roll did
+/// not complete.</param>
+/// <param name="Removed">The slots that have no data and no service any more, so their instances can be deleted. Empty unless the reshaping
+/// completed.</param>
 public sealed record ReshapeResult(
     RollEnd End,
     ImmutableArray<Finding> Why,
@@ -18,7 +14,7 @@ public sealed record ReshapeResult(
     IReadOnlyList<string> Removed,
     DrainPace Pace);
 
-/// <summary>How much was moved off slots, and how long that took.</summary>
+/// <summary>How much data was moved off drained slots, and how long that took.</summary>
 public readonly record struct DrainPace(long Bytes, TimeSpan Took)
 {
     public bool IsKnown => Bytes > 0 && Took > TimeSpan.Zero;

@@ -5,12 +5,12 @@ using static Quorum.Rollout.Rules.WaysOut;
 
 namespace Quorum.Rollout.Reshaping;
 
-/// <summary>Checks what must hold before a slot loses its vote, changes its roles, is stopped or is removed.</summary>
+/// <summary>Checks the preconditions for excluding a slot from voting, changing its roles, stopping it or removing it.</summary>
 internal static class ReshapeRules
 {
     public const int LeastVoters = 3;
 
-    /// <summary>Only the rules of the roll can be switched off.</summary>
+    /// <summary>The rules in the order in which they are checked. Only those shared with the ordinary roll can be skipped.</summary>
     private static readonly Func<ReshapeView, SlotSet, Finding?>[] InOrder =
     [
         OfTheRoll("same-cluster"),
@@ -53,13 +53,13 @@ internal static class ReshapeRules
         if (down.IsEmpty) return null;
 
         return new(
-            $"not every declared slot is in the cluster: {view.Goal.Names(down)}",
-            $"{Advice.Status} shows each slot's task and last exit code; then run again");
+            $"these declared slots are not in the cluster: {view.Goal.Names(down)}",
+            $"check each slot's task and last exit code with {Advice.Status}; then run again");
     }
 
     /// <summary>
-    /// Requires a started copy of every shard on another slot. The cluster does not say what a node holds while it is
-    /// away, so any missing shard may be there.
+    /// Requires that every shard has a started copy on another slot. Elasticsearch cannot report the shards of a node that is down, so any
+    /// missing shard may be on that node.
     /// </summary>
     private static Obstacle? NoOnlyCopy(ReshapeView view, SlotSet slots)
     {
@@ -72,13 +72,13 @@ internal static class ReshapeRules
         return new(
             $"shard {shard} has no started copy on a slot that stays, "
                 + $"so its only copy may be on {view.Goal.Names(leaving)}",
-            $"bring the slot back, or restore or delete {shard.Index}; then run again. "
+            $"bring the slot back, or restore or delete index {shard.Index}; then run again. "
                 + $"See {ExplainAllocation(shard, primary: true)}");
     }
 
     /// <summary>
-    /// Objects to another person's shutdown record. That person is working on the node, and it is not known since when
-    /// the load balancer has avoided it.
+    /// Blocks a slot that has somebody else's shutdown record. That person is working on the node, and Quorum cannot tell how long the node
+    /// has been out of the load balancer.
     /// </summary>
     private static Obstacle? NoRecordOfOthers(ReshapeView view, SlotSet slots)
     {
@@ -88,8 +88,8 @@ internal static class ReshapeRules
         if (theirs is null) return null;
 
         return new(
-            $"{view.Slots.NameOf(theirs.Slot)} has a shutdown record of somebody else: \"{theirs.Reason}\"",
-            $"when nobody needs it: DELETE /_nodes/{theirs.NodeId}/shutdown; then run again");
+            $"{view.Slots.NameOf(theirs.Slot)} has a shutdown record that somebody else created: \"{theirs.Reason}\"",
+            $"if nobody needs the record, delete it: DELETE /_nodes/{theirs.NodeId}/shutdown; then run again");
     }
 
     private static Obstacle? NoFilesLeft(ReshapeView view, SlotSet slots)
@@ -97,7 +97,7 @@ internal static class ReshapeRules
         var slot = (slots & view.Present.Serving(SlotRoles.AnyData)).Where(view.WithLeftFiles.ContainsKey).First;
         if (slot < 0) return null;
 
-        return new($"shard {view.WithLeftFiles[slot]} is moving, so {view.Slots.NameOf(slot)} may still have files of it", WatchRecoveries)
+        return new($"shard {view.WithLeftFiles[slot]} is moving, so its files may still be on {view.Slots.NameOf(slot)}", WatchRecoveries)
         {
             IsPassing = true,
         };
@@ -119,8 +119,8 @@ internal static class ReshapeRules
         if (voting >= least && others >= least) return null;
 
         return new(
-            $"the cluster has {Count(voting, "voter")}, and {Count(others, "master")} "
-                + $"besides {view.Goal.Names(slots)}; it needs {least} of each",
+            $"the cluster has {Count(voting, "voting node")}, and would have {Count(others, "master-eligible node")} "
+                + $"without {view.Goal.Names(slots)}; both numbers must be at least {least}",
             ReshapeReason.SeeVoters);
     }
 }

@@ -1,11 +1,11 @@
 namespace Quorum.Rollout.Reshaping;
 
 /// <summary>
-/// Compares an observation with a shape, to tell which slots come, change and go. Each decision gets a new view.
+/// Compares the observed cluster with the declared one to find the slots to add, change and remove. Each decision gets a new view.
 /// </summary>
 internal sealed class ReshapeView
 {
-    /// <summary>A reshaping keeps no record. Each roll in it has its own.</summary>
+    /// <summary>A placeholder, because a reshaping stores no record. Each roll within the reshaping stores its own.</summary>
     private static readonly RollRecord NoRecord = new() { RollId = "", Fingerprint = "" };
 
     public ReshapeView(
@@ -25,20 +25,20 @@ internal sealed class ReshapeView
         Changing = shape.Staying.Where(slot => Present[slot] != Declared[slot]);
     }
 
-    /// <summary>This run has done the ordinary roll, which also finishes whatever roll a killed runner left.</summary>
+    /// <summary>True once this run has done the ordinary roll, which also finishes any interrupted roll.</summary>
     public bool HasRolled { get; init; }
 
     public bool HasRevived { get; init; }
 
-    /// <summary>This run has checked the refusals, and none applied.</summary>
+    /// <summary>True once this run has checked all reasons to refuse the reshaping and found none.</summary>
     public bool HasPassedRefusals { get; init; }
 
-    /// <summary>By slot that is declared without a data role: a moving shard whose files may still be there.</summary>
+    /// <summary>Maps each slot that is declared without a data role to a moving shard whose files may still be on that slot.</summary>
     public Dictionary<int, ShardView> WithLeftFiles { get; init; } = [];
 
     public Shape Shape { get; }
 
-    /// <summary>The state of each slot, as a roll sorts them.</summary>
+    /// <summary>The state of each slot, as a roll classifies it.</summary>
     public RollView Slots { get; }
 
     public Marks Marks { get; }
@@ -68,14 +68,13 @@ internal sealed class ReshapeView
     public SlotSet LosingVote =>
         (Present.Serving(SlotRoles.Master) - Declared.Serving(SlotRoles.Master)) & (Changing | ToStop);
 
-    /// <summary>True when there is more to do than a roll can do.</summary>
+    /// <summary>True when slots leave or change their roles, which an ordinary roll cannot handle.</summary>
     public bool Reshapes => !(Changing | Shape.Leaving).IsEmpty;
 
     /// <summary>
-    /// Sorts the slots into the order in which they change. Slots that only gain roles come before slots that give some
-    /// up, and new masters come first. Then come a slot that was begun, and a slot that is down, which has least to
-    /// lose. The elected master gives up its vote last. The rest goes zone by zone, so that two groups can even swap
-    /// their tiers.
+    /// Sorts the slots into the order in which they change. Slots that only gain roles precede slots that lose roles. Within each group,
+    /// new masters come first, then a slot whose change has already begun, then slots that are down. The elected master loses its vote
+    /// last. The remaining slots go zone by zone, so that two node groups can even swap their tiers.
     /// </summary>
     public IEnumerable<int> InOrder(SlotSet slots) => slots.AsEnumerable()
         .OrderBy(LosesRoles)
@@ -87,9 +86,7 @@ internal sealed class ReshapeView
 
     public SlotSet Next(SlotSet slots) => SlotSet.Of(InOrder(slots).Take(1));
 
-    /// <summary>
-    /// Returns true when the slot's new roles allow no data, or not every shard that its present roles allow.
-    /// </summary>
+    /// <summary>Returns true when the slot loses all its data roles, or the role of a tier that holds shards.</summary>
     public bool MustBeEmptied(int slot)
     {
         var had = Present[slot] & SlotRoles.AnyData;
@@ -107,9 +104,9 @@ internal sealed class ReshapeView
     public SlotSet NeedingFilter(SlotSet slots) => slots - Marks.Filtered - Marks.FilteredByOthers;
 
     /// <summary>
-    /// Returns the leaving slots that are ready for a remove record, which takes them out of the load balancer. They must
-    /// be empty, because Elasticsearch pauses the snapshot of every primary on a node with such a record. A record also
-    /// needs the node's id, and it must not replace another person's record.
+    /// Returns the leaving slots that are ready for a shutdown record of type <c>remove</c>, which takes them out of the load balancer. A
+    /// slot must be empty, because Elasticsearch pauses the snapshot of every primary on a node with such a record. Its node ID must also
+    /// be known, and it must not have somebody else's record.
     /// </summary>
     public SlotSet NeedingRecord(SlotSet slots)
     {

@@ -24,11 +24,9 @@ public interface IReshapePort
     ValueTask<string> ExplainAsync(ShardView shard, bool primary, string node, CancellationToken cancellation);
 }
 
-/// <summary>What the driver of a reshaping works with.</summary>
-/// <param name="For">
-/// Returns the ports for a goal, always with the same owner. Each goal needs its own, because ports know slots by index
-/// and the rolls of one reshaping have different slots.
-/// </param>
+/// <summary>The dependencies of the reshaping driver.</summary>
+/// <param name="For">Returns the ports for a goal, always with the same lock owner. Each goal needs its own ports, because ports identify
+/// slots by index and the rolls of one reshaping cover different slots.</param>
 public sealed record ReshapeWorld(Func<Goal, RollWorld> For, IReshapePort Port)
 {
     /// <summary>
@@ -36,8 +34,6 @@ public sealed record ReshapeWorld(Func<Goal, RollWorld> For, IReshapePort Port)
     /// </summary>
     public Func<CancellationToken, Task>? BeforeFirstStep { get; init; }
 
-    /// <summary>
-    /// Gets each decision that differs from the one before, with a line for people. A plain roll reports nothing here.
-    /// </summary>
+    /// <summary>Called with each new decision and a line that describes it. It is not called for an ordinary roll.</summary>
     public Action<ReshapeDecision, string>? Decided { get; init; }
 }

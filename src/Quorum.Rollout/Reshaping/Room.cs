@@ -8,7 +8,7 @@ namespace Quorum.Rollout.Reshaping;
 /// node, an even share of its copies in a zone, the filters and limits that people have set, and no disk above the low
 /// watermark. It checks only the tiers that lose a slot.
 /// </summary>
-/// <param name="emptied">A slot that still has its roles and must hold nothing.</param>
+/// <param name="emptied">A slot that is being drained: it still has its roles, but may hold no shards.</param>
 internal sealed class Room(ReshapeView view, Layout before, Layout after, SlotSet emptied)
 {
     private const int MostNames = 5;
@@ -17,7 +17,7 @@ internal sealed class Room(ReshapeView view, Layout before, Layout after, SlotSe
     private readonly string _when =
         emptied.IsEmpty ? "" : $"while {view.Goal.Names(emptied)} is drained to change its roles, ";
 
-    /// <summary>The cluster's filter without our own marks.</summary>
+    /// <summary>The cluster-wide allocation filter without Quorum's own entries.</summary>
     private readonly AllocationFilter? _common = view.Marks.Hidden([]).Filter;
 
     public static long BytesOf(ShardView shard) => shard.Bytes * shard.Copies.Length;
@@ -50,7 +50,7 @@ internal sealed class Room(ReshapeView view, Layout before, Layout after, SlotSe
     {
         var closed = emptied | view.Marks.FilteredByOthers | (view.Shape.Leaving - view.Cluster.Joined);
 
-        // A tier that vanishes is left out, because it has a refusal of its own.
+        // Skip a tier that loses all its nodes, because a separate check refuses that.
         return view.Cluster.Shards
             .GroupBy(after.TierOf)
             .Where(tier => !after.Serving(tier.Key).IsEmpty)
@@ -79,28 +79,26 @@ internal sealed class Room(ReshapeView view, Layout before, Layout after, SlotSe
             var index = shards.First().Index;
             var orFewer = places < 2
                 ? ""
-                : $$""", or PUT /{{index}}/_settings {"index.number_of_replicas":{{places - 1}}}""";
+                : $$""", or reduce the replicas: PUT /{{index}}/_settings {"index.number_of_replicas":{{places - 1}}}""";
 
             if (pool.Slots.Count < copies)
             {
                 yield return new(
                     "too-many-replicas",
-                    $"{needs} {Count(pool.Slots.Count, "node")}",
+                    $"{needs} only {Count(pool.Slots.Count, "node")}",
                     $"declare more slots for the tier{orFewer}");
             }
             else
             {
                 yield return new(
                     "copy-loses-zone",
-                    $"{needs} nodes in {Count(ByZone(pool).Count(), "zone")}, with places for {places}",
+                    $"{needs} nodes in {Count(ByZone(pool).Count(), "zone")}, where zone awareness allows only {places} of the copies",
                     $"declare a slot of the tier in each zone{orFewer}");
             }
         }
     }
 
-    /// <summary>
-    /// Finds copies that must move and have enough nodes in the tier, but that a setting keeps off those nodes.
-    /// </summary>
+    /// <summary>Finds shard copies that must move but are blocked by an allocation setting, although their tier has enough nodes.</summary>
     /// <param name="open">The part of the pool that the cluster's filter admits.</param>
     private IEnumerable<Finding> Forbidden(Pool pool, Pool open)
     {
@@ -116,8 +114,8 @@ internal sealed class Room(ReshapeView view, Layout before, Layout after, SlotSe
                group index.First() by obstacle.Value into same
                select new Finding(
                    same.Key.Name,
-                   $"{_when}the copies of {Indices(same)} could not all move: {same.Key.Why}",
-                   "declare more slots that may hold them, or first change that setting: "
+                   $"{_when}some shard copies of {Indices(same)} would have no node to move to: {same.Key.Why}",
+                   "declare more slots that can hold these shards, or first change that setting: "
                        + $"PUT /{same.First().Index}/_settings");
     }
 
@@ -131,8 +129,8 @@ internal sealed class Room(ReshapeView view, Layout before, Layout after, SlotSe
 
         yield return new(
             "shards-per-node",
-            $"{_when}tier {pool.Name} has {copies} copies, "
-                + $"but cluster.routing.allocation.total_shards_per_node={most} allows "
+            $"{_when}tier {pool.Name} has {copies} shard copies, "
+                + $"but cluster.routing.allocation.total_shards_per_node={most} allows only "
                 + $"{most * nodes} on {Count(nodes, "node")}",
             "declare more slots for the tier, or first raise that setting");
     }
@@ -145,7 +143,7 @@ internal sealed class Room(ReshapeView view, Layout before, Layout after, SlotSe
         if (places < copies)
         {
             var filters = string.Join(" and ", new[] { shard.Filter, _common }.OfType<AllocationFilter>());
-            var why = $"{filters} leaves places for {places} of each shard's {Count(copies, "copy", "copies")}";
+            var why = $"{filters} leaves room for only {places} of each shard's {Count(copies, "copy", "copies")}";
             return ("allocation-filter", why);
         }
 
@@ -158,7 +156,7 @@ internal sealed class Room(ReshapeView view, Layout before, Layout after, SlotSe
 
         return (
             "shards-per-node",
-            $"index.routing.allocation.total_shards_per_node={most} leaves places for {fit} of {all} copies");
+            $"index.routing.allocation.total_shards_per_node={most} leaves room for only {fit} of {all} copies");
     }
 
     private static int NeededCopies(ShardView shard) => shard.LeastCopies ?? shard.Copies.Length;
@@ -189,14 +187,14 @@ internal sealed class Room(ReshapeView view, Layout before, Layout after, SlotSe
         var loads = all.Where(other => other.Slots.IsWithin(pool.Slots)).SelectMany(LoadsOf).ToList();
         var needed = loads.Sum(load => load.Bytes * Math.Min(load.Copies, Places(load.Pool, load.Copies)));
 
-        // Room in one zone is of no use to copies that must be in another.
+        // Free space in one zone does not help shard copies that must be in another zone.
         var zones = ByZone(pool).Select(slots => (Slots: slots, Bytes: slots.AsEnumerable().Sum(Usable))).ToList();
         var fits = zones.Sum(zone => Math.Min(zone.Bytes, MostBytesIn(zone.Slots, loads)));
         if (needed <= fits) return null;
 
         var perZone = zones.Select(zone => $"{Size(zone.Bytes)} in {view.Goal.Slots[zone.Slots.First].Zone}");
         return $"tier {pool.Name} holds {Size(needed)}, but only {Size(fits)} would fit "
-            + $"(below the low watermark: {List(perZone)})";
+            + $"(capacity below the low watermark: {List(perZone)})";
     }
 
     private string? WhyLargestShardDoesNotFit(Pool pool)
@@ -205,7 +203,7 @@ internal sealed class Room(ReshapeView view, Layout before, Layout after, SlotSe
         var disk = pool.Slots.AsEnumerable().Max(Usable);
         if (largest.Bytes <= disk) return null;
 
-        return $"shard {largest} has {Size(largest.Bytes)}, but no disk of tier {pool.Name} takes over {Size(disk)}";
+        return $"shard {largest} is {Size(largest.Bytes)}, but no disk of tier {pool.Name} can hold more than {Size(disk)}";
     }
 
     private static IEnumerable<Load> LoadsOf(Pool pool) => pool.Shards
@@ -232,8 +230,8 @@ internal sealed class Room(ReshapeView view, Layout before, Layout after, SlotSe
     }
 
     /// <summary>
-    /// Returns the bytes below the low watermark. A slot that has no node yet is assumed to have the watermark of the
-    /// others.
+    /// Returns the slot's capacity in bytes below the low watermark. A slot without a node is assumed to have the same watermark as the
+    /// other nodes.
     /// </summary>
     private long Usable(int slot)
     {
@@ -245,6 +243,6 @@ internal sealed class Room(ReshapeView view, Layout before, Layout after, SlotSe
     private sealed record Pool(string Name, SlotSet Slots, bool Shrinks, List<ShardView> Shards);
 
     /// <summary>Sums up the shards of a pool that have the same number of copies.</summary>
-    /// <param name="Bytes">The size of one copy of each of those shards together.</param>
+    /// <param name="Bytes">The total size of the shards, counting one copy of each.</param>
     private sealed record Load(Pool Pool, int Copies, long Bytes);
 }

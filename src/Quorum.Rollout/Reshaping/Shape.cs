@@ -1,6 +1,6 @@
 namespace Quorum.Rollout.Reshaping;
 
-/// <summary>The cluster as it is declared, and the slots that it still has beyond that.</summary>
+/// <summary>The declared slots of a cluster, plus the existing slots that are no longer declared.</summary>
 public sealed class Shape
 {
     private readonly IReadOnlyDictionary<string, long> _diskBytes;
@@ -28,6 +28,6 @@ public sealed class Shape
 
     public SlotSet Staying => Goal.All - Leaving;
 
-    /// <summary>Returns the size of the slot's volume, or 0 when it is not known. Such a slot offers no room.</summary>
+    /// <summary>Returns the size of the slot's volume. An unknown size is returned as 0, so the slot adds no capacity.</summary>
     internal long DiskBytes(int slot) => _diskBytes.GetValueOrDefault(Goal.Slots[slot].Name);
 }

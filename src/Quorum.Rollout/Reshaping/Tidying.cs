@@ -1,6 +1,9 @@
 namespace Quorum.Rollout.Reshaping;
 
-/// <summary>Takes our marks back when their slot is done, the declaration has changed or they cannot reach their goal.</summary>
+/// <summary>
+/// Removes Quorum's filters, shutdown records and voting exclusions when their slot is done, the declaration has changed, or the change
+/// cannot finish.
+/// </summary>
 internal static class Tidying
 {
     public static ReshapeDecision? MarksAreNoLongerNeeded(ReshapeView view)
@@ -11,8 +14,8 @@ internal static class Tidying
     }
 
     /// <summary>
-    /// A drain outlasts a halt, because hours of copying would otherwise move back. It ends only when it cannot finish, or when the
-    /// cluster lacks copies and may need the drained slots for them.
+    /// Cleans up after a halt. A drain stays in effect, because hours of copying would otherwise be undone. The drain is cancelled only if
+    /// it cannot finish, or if the cluster lacks shard copies and may need the drained slots for them.
     /// </summary>
     public static ReshapeDecision? AfterAHalt(ReshapeView view, IEnumerable<Finding> why)
     {
@@ -29,8 +32,8 @@ internal static class Tidying
         AtWork(view).Where(slot => view.ToStop.Contains(slot) || view.MustBeEmptied(slot));
 
     /// <summary>
-    /// Takes back all marks but those of the given slots. A node that is about to end always keeps its marks, because
-    /// it must get neither a copy nor a vote.
+    /// Removes Quorum's filters, shutdown records and exclusions from all but the given slots. A node that is stopping always keeps them,
+    /// because it must not receive a shard or a vote.
     /// </summary>
     private static ReshapeDecision? Keep(ReshapeView view, SlotSet draining, SlotSet excluded)
     {

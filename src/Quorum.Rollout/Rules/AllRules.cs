@@ -13,37 +13,37 @@ public static class AllRules
 
     /// <summary>Whether what was restarted came back with its data.</summary>
     internal static readonly RollRule SameNode = new(
-        "same-node", "a slot that this roll restarted came back with another node id", NoWait, NodeRules.SameNode);
+        "same-node", "a slot that this roll restarted rejoined with a different node id", NoWait, NodeRules.SameNode);
 
     internal static readonly RollRule PlannedRoles = new(
         "planned-roles",
-        "a slot that this roll restarted reports another master or data role than planned (not checked in a rollback)",
+        "a slot that this roll restarted reports different master or data roles than planned (not checked in a rollback)",
         NoWait,
         NodeRules.PlannedRoles);
 
     internal static readonly RollRule KeepsShards = new(
         ShardRules.Name,
-        "a copy fails to start on a slot, or a slot's attributes do not or would not match the filter of an index that it held",
+        "a shard copy fails to start on a slot, or a slot's new attributes do not match the allocation filter of an index that it held",
         NoWait,
         ShardRules.KeepsShards);
 
     /// <summary>The only rule that concerns a slot that is down anyway.</summary>
     internal static readonly RollRule UpgradePath = new(
         "upgrade-path",
-        "a slot's version would go down, skip a major, or take another step that the list of known versions refuses",
+        "a slot would be downgraded, skip a major version, or make another version change that the list of known versions refuses",
         NoWait,
         NodeRules.UpgradePath);
 
     internal static readonly RollRule GracefulStop = new(
         "graceful-stop",
-        "a stop of this roll ended in exit code 137 or took longer than the stop timeout (not checked in a rollback)",
+        "a node that this roll stopped exited with code 137 or exceeded the stop timeout (not checked in a rollback)",
         NoWait,
         NodeRules.GracefulStop);
 
     /// <summary>Whether the cluster has recovered.</summary>
     internal static readonly RollRule Green = new(
         "green",
-        "not green; in a version change yellow passes when only older nodes are left for each unassigned replica",
+        "the cluster is not green; during an upgrade, yellow is accepted if only older nodes are left for each unassigned replica",
         Recovery,
         ClusterRules.Green)
     {
@@ -52,7 +52,7 @@ public static class AllRules
 
     public static readonly ImmutableArray<RollRule> InOrder =
     [
-        new("same-cluster", "the nodes answer for another cluster than the one that was formed", NoWait, ClusterRules.SameCluster)
+        new("same-cluster", "the nodes report a different cluster UUID than the one that was recorded", NoWait, ClusterRules.SameCluster)
         {
             CanBeSwitchedOff = false,
         },
@@ -60,7 +60,7 @@ public static class AllRules
         PlannedRoles,
         KeepsShards,
         UpgradePath,
-        new("ha-cluster", "fewer than three master-eligible slots, or one zone", NoWait, TopologyRules.HighlyAvailable),
+        new("ha-cluster", "the cluster has fewer than three master-eligible slots, or one zone", NoWait, TopologyRules.HighlyAvailable),
         new(
             "no-leftovers",
             "someone else has switched allocation off, is draining a slot, or has left a voting exclusion or shutdown record",
@@ -68,17 +68,17 @@ public static class AllRules
             ClusterRules.NoLeftovers),
         new(
             PlacementRules.Name,
-            "a filter, a tier or `total_shards_per_node` leaves a copy no node to return to",
+            "a filter, a tier preference or `total_shards_per_node` would leave a shard copy unassigned after a restart",
             NoWait,
             (view, _) => view.CannotReturn),
         GracefulStop,
         new("capacity", "a slot of the set has no ACTIVE instance with a connected agent", ShortWait, NodeRules.Capacity),
         Green,
-        new("pending-tasks", "the master lags behind", ShortWait, ClusterRules.PendingTasks),
-        new("one-zone", "something in another zone is down or in the set", Recovery, TopologyRules.OneZone),
+        new("pending-tasks", "the master has too many pending tasks", ShortWait, ClusterRules.PendingTasks),
+        new("one-zone", "slots in more than one zone would be down at the same time", Recovery, TopologyRules.OneZone),
         new(
             "voters-under-half",
-            "half of the voting configuration or more would be down, or it is not whole when a master-eligible slot is to be stopped",
+            "the set has a master-eligible slot, and the voting configuration is incomplete or at least half of it would be down",
             ShortWait,
             TopologyRules.VotersUnderHalf),
         new(
@@ -91,10 +91,10 @@ public static class AllRules
             "a shard has no started in-sync copy outside the set, **also when green**",
             ShortWait,
             CopyRules.CopyOutsideSet),
-        new("tier-keeps-a-member", "all of several nodes of a tier are in the set", ShortWait, TopologyRules.TierKeepsMember),
+        new("tier-keeps-a-member", "a tier has several nodes, and all of them are in the set", ShortWait, TopologyRules.TierKeepsMember),
         new(
             "wait-for-active-shards",
-            "an index would keep fewer active copies than its writes demand",
+            "an index would have fewer active shard copies than its writes require",
             NoWait,
             CopyRules.WaitForActiveShards),
         new("disk-low-watermark", "a data disk is above the low watermark", NoWait, NodeRules.DiskLowWatermark),

@@ -12,8 +12,8 @@ internal static class ClusterRules
         var (answers, formed) = (view.Cluster.ClusterUuid, view.Bootstrapped);
         if (string.IsNullOrEmpty(formed) || answers.Length == 0 || formed == answers) return null;
         return new(
-            $"the nodes answer for cluster {answers}, but {view.Goal.ClusterName} was formed as {formed}",
-            "compare cluster_uuid of GET / on every node; a node of the other cluster has lost its volume or was pointed at a wrong one");
+            $"the nodes report cluster UUID {answers}, but cluster {view.Goal.ClusterName} was formed with UUID {formed}",
+            "compare cluster_uuid of GET / on every node; a node with a different UUID has lost its volume or uses the wrong volume");
     }
 
     /// <summary>
@@ -22,19 +22,19 @@ internal static class ClusterRules
     /// </summary>
     public static Obstacle? Green(RollView view, SlotSet set)
     {
-        const string goesOn = "the roll continues when copies have recovered; watch GET /_cat/recovery?active_only=true";
+        const string goesOn = "the roll continues when the shards have recovered; watch GET /_cat/recovery?active_only=true";
         var cluster = view.Cluster;
         // Their restart is what may bring the copies back.
         if (!set.IsEmpty && set.IsWithin(view.Unfit & view.Outdated)) return null;
-        if (cluster.Initializing > 0) return new($"{Count(cluster.Initializing, "copy", "copies")} initializing", goesOn);
+        if (cluster.Initializing > 0) return new($"{Count(cluster.Initializing, "shard copy", "shard copies")} initializing", goesOn);
         if (cluster.InFlightFetches > 0)
-            return new($"Elasticsearch is still asking nodes what they hold of {Count(cluster.InFlightFetches, "shard")}", goesOn);
+            return new($"Elasticsearch is still checking which nodes have data for {Count(cluster.InFlightFetches, "shard")}", goesOn);
         if (cluster.Health == HealthStatus.Green) return null;
         // What is missing may be on the very data that these slots go back to.
         if (!set.IsEmpty && NodeRules.BesideTheirData(view, set) == set) return null;
         if (cluster.Health == HealthStatus.Yellow && WaitsForTheWayBack(view)) return null;
         if (ShardRules.Failed(view).FirstOrDefault() is { } failed)
-            return new($"Elasticsearch has given up a copy of shard {failed}: {failed.Failure!.Reason}", ShardRules.TryAgain);
+            return new($"Elasticsearch has stopped retrying a copy of shard {failed}: {failed.Failure!.Reason}", ShardRules.TryAgain);
         var health = $"cluster health is {cluster.Health.ToString().ToLowerInvariant()}";
         if (cluster.Health != HealthStatus.Yellow)
         {
@@ -45,7 +45,7 @@ internal static class ClusterRules
         foreach (var shard in cluster.Shards)
         {
             if (shard.Unassigned == 0 || OnlyOlderNodesAreFree(view, shard) || view.AwaitedByShrinks.ContainsKey(shard.Index)) continue;
-            return new($"shard {shard} has an unassigned copy that a node could take", SeeWhy(shard, primary: false));
+            return new($"shard {shard} has an unassigned copy", SeeWhy(shard, primary: false));
         }
         // Yellow without an unassigned copy in the table: the two reads are of different moments.
         return view.IsVersionChange ? null : new(health, goesOn);
@@ -54,8 +54,8 @@ internal static class ClusterRules
     /// <summary>A master that lags behind reports a state that is already over.</summary>
     public static Obstacle? PendingTasks(RollView view, SlotSet set) =>
         view.Cluster.PendingTasks <= view.Policy.MaxPendingTasks ? null : new(
-        $"the master has {view.Cluster.PendingTasks} pending tasks, more than {view.Policy.MaxPendingTasks}",
-        "see GET /_cat/pending_tasks as elastic; run again when it has caught up");
+        $"the master has {view.Cluster.PendingTasks} pending tasks, more than the limit of {view.Policy.MaxPendingTasks}",
+        "as the user elastic, check GET /_cat/pending_tasks; run again when the master has caught up");
 
     /// <summary>
     /// A setting that keeps copies from their places makes every later wait endless and every count of copies wrong. Ours are recognised by
@@ -68,28 +68,28 @@ internal static class ClusterRules
         {
             return new(
                 $"cluster.routing.allocation.enable is {Setting(cluster.Allocation)}, and this pipeline did not set it",
-                "when nobody needs it: PUT /_cluster/settings "
+                "if nobody needs the setting, reset it: PUT /_cluster/settings "
                     + """{"persistent":{"cluster.routing.allocation.enable":null},"""
                     + "\"transient\":{\"cluster.routing.allocation.enable\":null}}");
         }
         if (BeingEmptied(view) is { IsEmpty: false } emptied)
         {
             return new(
-                $"copies could not return to {view.Goal.Names(emptied)} after a restart, because of {cluster.Filter}",
-                $"wait until they have moved, or set it to null with PUT /_cluster/settings; {OrSkip("no-leftovers")}");
+                $"shards could not return to {view.Goal.Names(emptied)} after a restart, because of {cluster.Filter}",
+                $"wait until the shards have moved away, or set the filter to null with PUT /_cluster/settings; {OrSkip("no-leftovers")}");
         }
         if (!cluster.VotingExclusions.IsEmpty)
         {
             return new(
                 $"{cluster.VotingExclusions[0]} is excluded from voting",
-                "when nobody needs it: DELETE /_cluster/voting_config_exclusions?wait_for_removal=false");
+                "if nobody needs the exclusions, clear them: DELETE /_cluster/voting_config_exclusions?wait_for_removal=false");
         }
         foreach (var record in cluster.ShutdownRecords)
         {
             if (record.IsOurs) continue;
             return new(
-                $"{view.NameOf(record.Slot)} has a shutdown record of somebody else: \"{record.Reason}\"",
-                $"when nobody needs it: DELETE /_nodes/{record.NodeId}/shutdown");
+                $"{view.NameOf(record.Slot)} has a shutdown record that somebody else created: \"{record.Reason}\"",
+                $"if nobody needs the record, delete it: DELETE /_nodes/{record.NodeId}/shutdown");
         }
         return null;
     }

@@ -22,7 +22,7 @@ internal static class CopyRules
             if (IsLeftAfterMoves(shard, set, needed: 1)) return Moving(view, shard);
 
             return new(
-                $"shard {shard} has no started copy outside the set: it is on {view.Goal.Names(shard.Placed)}",
+                $"shard {shard} has no started copy outside the slots that would restart: it is on {view.Goal.Names(shard.Placed)}",
                 $"{HowToGetAReplica(view, shard)}; then run again");
         }
         return null;
@@ -30,9 +30,9 @@ internal static class CopyRules
 
     /// <summary>If ILM pins an index to an old node during a stop, that node can be left with the only copy of a shard.</summary>
     private static string HowToGetAReplica(RollView view, ShardView shard) => view.AwaitedByShrinks.ContainsKey(shard.Index)
-        ? "move the shrink of its index to a node of its tier that has the new version (GET /_cat/nodes?full_id=true&h=id,name,version): "
+        ? "find an upgraded node in the index's tier (GET /_cat/nodes?full_id=true&h=id,name,version), and move the shrink to that node: "
             + $$"""PUT /{{shard.Index}}/_settings {"index.routing.allocation.require._id":"ID"}"""
-        : $"let its replica start in another zone: {ExplainAllocation(shard, primary: false)}";
+        : $"find and fix what keeps the replica from starting in another zone: {ExplainAllocation(shard, primary: false)}";
 
     /// <summary>
     /// An index without replicas is away as long as its node is: that must be somebody's decision. It is asked for before the first stop,
@@ -54,7 +54,7 @@ internal static class CopyRules
             var indices = view.Cluster.Shards.Where(each => each.LacksReplica).Select(each => each.Index).Distinct();
             return new(
                 $"shard {shard} on {view.Goal.Names(shard.Placed)} has no replica (indices without replicas: {string.Join(", ", indices)})",
-                $$"""PUT /{{shard.Index}}/_settings {"index.number_of_replicas":1}; {{OrSkip(ZeroReplicasName)}}""");
+                $$"""add a replica: PUT /{{shard.Index}}/_settings {"index.number_of_replicas":1}; {{OrSkip(ZeroReplicasName)}}""");
         }
         return passing;
     }
@@ -69,7 +69,7 @@ internal static class CopyRules
         var isRollback = view.Policy.TakesBack || view.Record.Direction == RollDirection.Back;
         if (isRollback) text += $"; to continue sooner, {fix}";
 
-        return new(text, $"wait for it, or {fix}; then run again") { IsPassing = true };
+        return new(text, $"wait until the index is complete, or {fix}; then run again") { IsPassing = true };
     }
 
     /// <summary>An index that demands more active copies than are left refuses writes until the set is back.</summary>
@@ -83,7 +83,7 @@ internal static class CopyRules
             if (IsLeftAfterMoves(shard, set, shard.WaitForActive)) return Moving(view, shard);
 
             return new(
-                $"shard {shard} would keep {Count(left, "started copy", "started copies")}, its index demands "
+                $"shard {shard} would have {Count(left, "started copy", "started copies")} during the restart, but its index requires "
                     + $"{shard.WaitForActive} for each write",
                 $$"""PUT /{{shard.Index}}/_settings {"index.write.wait_for_active_shards":"1"}; {{OrSkip("wait-for-active-shards")}}""");
         }
@@ -99,7 +99,7 @@ internal static class CopyRules
         var moves = shard.Copies
             .Where(copy => copy.State == CopyState.Relocating)
             .Select(copy => $"from {view.NameOf(copy.Slot)} to {view.NameOf(copy.Target ?? ClusterSnapshot.Foreign)}");
-        return new($"shard {shard} is moving {List(moves)}, so too few copies are sure to be outside the set", WatchRecoveries)
+        return new($"shard {shard} is moving {List(moves)}, so a restart now could leave it with too few copies", WatchRecoveries)
         {
             IsPassing = true,
         };

@@ -3,12 +3,12 @@ using Quorum.Foundation;
 namespace Quorum.Rollout.Rules;
 
 /// <summary>
-/// Finds out when waiting for a green cluster cannot help. Such a wait would hide the cause for hours, and keep the
-/// lock from a restore.
+/// Detects when the cluster cannot become green by itself. Waiting would then hide the cause for hours, and hold the lock that a restore
+/// needs.
 /// </summary>
 internal static class HopelessWait
 {
-    /// <summary>A node that has just joined may not have been asked for its copies yet.</summary>
+    /// <summary>Returns a short grace period, because the master may not yet have found the shards on a node that just joined.</summary>
     public static TimeSpan Patience(Policy policy) => policy.StaleReadWindow * 2;
 
     /// <param name="awaited">What the roll would wait for.</param>
@@ -27,13 +27,13 @@ internal static class HopelessWait
 
         return new(
             "shard-lost",
-            $"every slot is in the cluster, but shard {lost} is lost, so the cluster does not become green",
-            $"{Advice.Status} says how to get it back");
+            $"every slot is in the cluster, but shard {lost} is lost, so the cluster cannot become green",
+            $"to see how to recover the shard, run {Advice.Status}");
     }
 
     private static Finding? CopiesWithoutAPlace(RollView view)
     {
-        // The way back may bring the attributes that a filter asks for.
+        // A rollback may restore the node attributes that a filter requires.
         var goesBack = view.Record.Direction == RollDirection.Back || view.Policy.TakesBack;
         if (goesBack || view.Policy.SkipRules.Contains(PlacementRules.Name)) return null;
 
@@ -42,7 +42,7 @@ internal static class HopelessWait
 
         return new(
             PlacementRules.Name,
-            $"copies of {cramped.Index} have no node that may take them: {cramped.Why}",
+            $"some shard copies of {cramped.Index} cannot be allocated to any node: {cramped.Why}",
             $"{PlacementRules.HowToFree(cramped)}, then {Advice.Again}");
     }
 }

@@ -17,10 +17,11 @@ internal static class NodeRules
         if (BesideTheirData(view, view.Up) is not { IsEmpty: false } others) return null;
         var (slot, name) = (others.First, view.NameOf(others.First));
         return new(
-            $"{name} came back as node {view.Cluster.Nodes[slot]?.Id} and was {view.Record.NodeOf(slot)}… before: it is not "
-                + $"on the data that it had",
-            $"no other slot was touched. See whether path.data of {name} is its volume, and the right one. If not: {Advice.Rollback}, or "
-                + $"Deploy what is corrected. If it is, perhaps emptied on purpose: {OrSkip("same-node")}");
+            $"{name} came back as node {view.Cluster.Nodes[slot]?.Id} instead of node {view.Record.NodeOf(slot)}…, so it is not "
+                + $"using its previous data",
+            $"no other slot was touched. Check that path.data of {name} is on the correct volume. If it is not, run {Advice.Rollback}, or "
+                + $"deploy a fix. If the volume is correct (it may have been emptied on purpose), continue without this rule: "
+                + $"{Advice.Again.With("--skip-rules", "same-node")}");
     }
 
     /// <summary>Slots whose node is not the one that is expected there.</summary>
@@ -39,11 +40,11 @@ internal static class NodeRules
     public static Obstacle? PlannedRoles(RollView view, SlotSet set)
     {
         if (WithOtherRoles(view) is not { IsEmpty: false, First: var slot }) return null;
-        var back = view.MayGoBack ? $"; or go back: {Advice.Rollback}" : "";
+        var back = view.MayGoBack ? $"; or roll back: {Advice.Rollback}" : "";
         return new(
-            $"{view.NameOf(slot)} came back as {Describe(view.Cluster.Nodes[slot]!.Roles)}, but is planned as "
+            $"{view.NameOf(slot)} came back as {Describe(view.Cluster.Nodes[slot]!.Roles)}, but should be "
                 + Describe(view.Goal.Slots[slot].Roles),
-            $"remove what sets node.roles from images/elasticsearch, then {Advice.Deploy}" + back);
+            $"remove the node.roles setting from images/elasticsearch, then run {Advice.Deploy}" + back);
 
         static string Kind(SlotRoles roles) => Duties(roles).HoldsData ? "a data node" : "a node without data";
 
@@ -51,7 +52,7 @@ internal static class NodeRules
         {
             SlotRoles.None => " that is not master-eligible",
             SlotRoles.Master => " that is master-eligible",
-            _ => " that only votes",
+            _ => " that is voting-only",
         };
     }
 
@@ -90,7 +91,7 @@ internal static class NodeRules
                     $"{view.NameOf(slot)} would go from Elasticsearch {running} to {wanted}: {problem.Text}",
                     problem.NeverStarts
                         ? problem.WayOut
-                        : $"{problem.WayOut}; or, knowing the risk, --allow-versions {problem.Name}");
+                        : $"{problem.WayOut}; or accept the risk with --allow-versions {problem.Name}");
             }
         }
         return null;
@@ -109,9 +110,9 @@ internal static class NodeRules
             var exit = stop!.ExitCode is { } code ? $"exit code {code}" : "no exit code";
             var took = stop.Took is { } time ? $", {Span(time)}" : "";
             return new(
-                $"Elasticsearch on {view.NameOf(slot)} did not stop by itself ({exit}{took}, stop timeout {Span(view.Policy.StopTimeout)})",
+                $"Elasticsearch on {view.NameOf(slot)} did not stop cleanly ({exit}{took}, stop timeout {Span(view.Policy.StopTimeout)})",
                 $"look for an OOM kill or a slow flush with {Advice.Logs.With("--logs-of", view.NameOf(slot))}; "
-                    + "raise stopTimeout and ECS_CONTAINER_STOP_TIMEOUT when it was slow; "
+                    + "if the shutdown was slow, raise stopTimeout and ECS_CONTAINER_STOP_TIMEOUT; "
                     + "then run again: the slot is back, and the roll continues from here");
         }
         return null;
@@ -127,8 +128,8 @@ internal static class NodeRules
         {
             if (view.Ecs.Slots[slot].InstanceReady) continue;
             return new(
-                $"no ACTIVE container instance with a connected agent carries quorum.slot = {view.NameOf(slot)}",
-                $"{Advice.Status} says why, and what helps");
+                $"ECS has no ACTIVE container instance with a connected agent and the attribute quorum.slot = {view.NameOf(slot)}",
+                $"to see the cause and the fix, run {Advice.Status}");
         }
         return null;
     }
@@ -142,7 +143,7 @@ internal static class NodeRules
             if (!(node.DiskUsed >= node.LowWatermark)) continue;
             return new(
                 $"the disk of {node.Name} is {node.DiskUsed * 100:0.#} % full, the low watermark is {node.LowWatermark * 100:0.#} %",
-                $"delete or move data, or grow the volumes ({Advice.Status} names the setting); "
+                $"delete or move data, or grow the volumes (to see which setting to change, run {Advice.Status}); "
                     + OrSkip("disk-low-watermark"));
         }
         return null;

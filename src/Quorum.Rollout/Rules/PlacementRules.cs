@@ -4,14 +4,14 @@ using static Quorum.Foundation.Words;
 
 namespace Quorum.Rollout.Rules;
 
-/// <summary>An index whose settings leave too few places for its copies.</summary>
-/// <param name="Why">Names the setting, and counts the places.</param>
-/// <param name="Cure">The request that takes the setting back.</param>
+/// <summary>An index whose allocation settings allow too few nodes for its shard copies.</summary>
+/// <param name="Why">A message that names the setting and the number of copies that it allows.</param>
+/// <param name="Cure">The request that resets the setting.</param>
 internal sealed record CrampedIndex(string Index, string Why, string Cure);
 
 /// <summary>
-/// Elasticsearch leaves a copy on a node that a setting forbids, as long as no other node may take it. The cluster is
-/// green, but once that node restarts, the copy has nowhere to return.
+/// Finds shard copies that would stay unassigned after a restart. Elasticsearch leaves a copy on a node that a setting forbids if no other
+/// node can take it. The cluster is green, but the copy cannot return once that node restarts.
 /// </summary>
 internal static class PlacementRules
 {
@@ -22,7 +22,7 @@ internal static class PlacementRules
     private const string ShrinkPin = Prefix + "require._id";
     private const string TierPreference = "index." + Prefix + "include._tier_preference";
 
-    /// <summary>It looks at every slot that is still to restart, so that a roll halts before its first stop.</summary>
+    /// <summary>Checks all slots that have yet to restart, so that a roll halts before it stops the first node.</summary>
     public static Obstacle? CopiesReturn(RollView view)
     {
         if (!view.CanBeRefusedWhole) return null;
@@ -31,7 +31,7 @@ internal static class PlacementRules
         if (cramped is null) return null;
 
         return new(
-            $"copies of {cramped.Index} could not return after a restart: {cramped.Why}",
+            $"some shard copies of {cramped.Index} would stay unassigned after a restart: {cramped.Why}",
             $"{HowToFree(cramped)}, then {Advice.Again}\n{WaysOut.OrSkip(Name)}")
         {
             IsPassing = view.Cluster.Shrinking.Contains(cramped.Index),
@@ -42,11 +42,11 @@ internal static class PlacementRules
     public static bool MayHold(RollView view, ShardView shard, int slot) => InTier(view, shard).Contains(slot) && Admits(view, shard, slot);
 
     public static string HowToFree(CrampedIndex cramped) => cramped.Cure.Contains(ShrinkPin, StringComparison.Ordinal)
-        ? $"GET /{cramped.Index}/_ilm/explain shows whether a shrink has set this; if that has failed, note the value, and "
-            + $"set it again before you retry the shrink. Unless a shrink is running, remove it: {cramped.Cure}"
-        : $"when no shrink needs the setting any more, change it or take it back: {cramped.Cure}";
+        ? $"check whether a shrink added the setting: GET /{cramped.Index}/_ilm/explain; if the shrink has failed, note the value, and "
+            + $"set it again before you retry the shrink. Unless a shrink is running, remove the setting: {cramped.Cure}"
+        : $"when no shrink needs the setting any more, change it or reset it: {cramped.Cure}";
 
-    /// <summary>Finds an index that would lack copies for good after a restart of these slots.</summary>
+    /// <summary>Finds an index that would permanently lack shard copies after a restart of these slots.</summary>
     public static CrampedIndex? Find(RollView view, SlotSet restarting) =>
         Find(view, (shards, barred) => shards.Any(shard => shard.Placed.Overlaps(barred & restarting)))
         ?? OverClusterLimit(view, restarting);
@@ -55,7 +55,8 @@ internal static class PlacementRules
     public static CrampedIndex? FindLacking(RollView view) =>
         Find(view, (shards, _) => shards.Any(shard => shard.Unassigned > 0));
 
-    /// <param name="matters">Gets an index's shards, and the slots that hold more of them than they may.</param>
+    /// <param name="matters">Selects the indices to check. It receives an index's shards and the slots that its settings exclude or that
+    /// exceed its limit.</param>
     private static CrampedIndex? Find(RollView view, Func<List<ShardView>, SlotSet, bool> matters)
     {
         if (!view.Cluster.Shards.Any(HasPlacement)) return null;
@@ -79,7 +80,7 @@ internal static class PlacementRules
     private static bool Admits(RollView view, ShardView shard, int slot) =>
         shard.Filter?.Admits(view.Goal.Slots[slot], view.Cluster.Nodes[slot]) != false;
 
-    // A sole primary returns to its data whatever the settings say.
+    // A primary without replicas always returns to the node that has its data, regardless of allocation settings.
     private static bool HasPlacement(ShardView shard) =>
         !shard.LacksReplica && (shard.Filter is not null || shard.MostPerNode is not null || !shard.Tiers.IsEmpty);
 
@@ -88,7 +89,7 @@ internal static class PlacementRules
         var first = shards[0];
         var copies = first.Copies.Length;
 
-        // An index with more copies than the cluster has places is not cramped by a setting.
+        // If the cluster has too few nodes for the copies anyway, no allocation setting is the cause.
         if (Places(view, view.Goal.Data, copies) < copies) return null;
 
         if (Places(view, tier, copies) < copies)
@@ -104,13 +105,13 @@ internal static class PlacementRules
             .Sum(zone => Math.Min((long)most * zone.Count, shards.Count * InZone(view, zone, copies)));
         if (fit >= all) return null;
 
-        var why = $"index.{Limit}={most} leaves places for {fit} of {all} copies";
+        var why = $"index.{Limit}={most} leaves room for only {fit} of {all} copies";
         return new(first.Index, why, Reset(first.Index, [$"index.{Limit}"]));
 
         CrampedIndex Cramped(string setting, SlotSet allowed, IEnumerable<string> names) => new(
             first.Index,
             $"{setting} allows {List(view.Goal.NamesOf(allowed), none: "no slot")}, "
-                + $"with places for {Places(view, allowed, copies)} of each shard's {Count(copies, "copy", "copies")}",
+                + $"which leaves room for only {Places(view, allowed, copies)} of each shard's {Count(copies, "copy", "copies")}",
             Reset(first.Index, names));
     }
 
@@ -129,7 +130,7 @@ internal static class PlacementRules
 
             return new(
                 shard.Index,
-                $"cluster.{Limit}={most} leaves places for {fit} of {held} copies",
+                $"cluster.{Limit}={most} leaves room for only {fit} of {held} copies",
                 $$$"""PUT /_cluster/settings {"persistent":{"cluster.{{{Limit}}}":null}}""");
         }
 
@@ -148,11 +149,11 @@ internal static class PlacementRules
         return shard.Tiers.IsEmpty ? view.Goal.Data : SlotSet.Empty;
     }
 
-    /// <summary>A role counts if the slot has it now or gets it, so that a change of roles is not in the way.</summary>
+    /// <summary>Returns both the current and the planned roles of the slot, so that a role change does not block the roll.</summary>
     private static SlotRoles RolesOf(RollView view, int slot) =>
         (view.Goal.Slots[slot].Roles | (view.Cluster.Nodes[slot]?.Roles ?? SlotRoles.None)).Duties();
 
-    /// <summary>Elasticsearch's limits count a moving copy at its target.</summary>
+    /// <summary>Counts the shard copies on a slot. As in Elasticsearch, a relocating copy counts towards its target node.</summary>
     private static int CopiesOn(IEnumerable<ShardView> shards, int slot) =>
         shards.Sum(shard => shard.Copies.Count(copy => (copy.Target ?? copy.Slot) == slot));
 

@@ -5,8 +5,8 @@ using static Quorum.Rollout.Rules.WaysOut;
 namespace Quorum.Rollout.Rules;
 
 /// <summary>
-/// Checks that slots can still hold what they held. Cluster health does not show this, because other nodes take the
-/// copies until no such node is left.
+/// Checks that restarted slots can still hold the shards that they held before. Cluster health hides this problem at first, because the
+/// shards move to nodes that have not restarted yet.
 /// </summary>
 internal static class ShardRules
 {
@@ -16,7 +16,7 @@ internal static class ShardRules
 
     public static Obstacle? KeepsShards(RollView view, SlotSet set)
     {
-        // Halting half way back would leave two revisions.
+        // Halting in the middle of a rollback would leave the slots on two different revisions.
         if (view.Record.Direction == RollDirection.Back && !view.Outdated.IsEmpty) return null;
 
         var unfit = view.Unfit & view.Up;
@@ -87,20 +87,20 @@ internal static class ShardRules
             && !view.Goal.Refreshes;
         var state = isNew ? "joined with the new revision" : "is in the cluster";
         var what = $"{view.NameOf(slot)} {state}, but cannot take";
-        var orBack = isNew && view.MayGoBack && !view.Record.ChangesRoles ? $"; or go back: {Advice.Rollback}" : "";
+        var orBack = isNew && view.MayGoBack && !view.Record.ChangesRoles ? $"; or roll back: {Advice.Rollback}" : "";
 
         if (Barring(view, slot) is { } barring)
         {
             return new(
-                $"{what} {barring.Shard.Index} any more: it does not match {barring.Filter}",
+                $"{what} {barring.Shard.Index} any more: the node does not match {barring.Filter}",
                 ChangeOneOfThem(barring.Shard) + orBack);
         }
 
         var shard = Failed(view).First(each => each.Failure!.On.Contains(slot));
         return new(
             $"{what} shard {shard}: {shard.Failure!.Reason}",
-            $"if a file or plugin is missing, add it to images/elasticsearch, then {Advice.Deploy}{orBack}\n"
-                + $"else {TryAgain}");
+            $"if a file or plugin is missing, add it to images/elasticsearch, then run {Advice.Deploy}{orBack}\n"
+                + $"otherwise {TryAgain}");
     }
 
     /// <summary>
@@ -129,5 +129,5 @@ internal static class ShardRules
 
     private static string ChangeOneOfThem(ShardView shard) =>
         $"keep the attribute as it was, or first change the filter (PUT /{shard.Index}/_settings) "
-            + $"so that it admits both values; then {Advice.Deploy}; {OrSkip(Name)}";
+            + $"so that it allows both the old and the new value; then run {Advice.Deploy}; {OrSkip(Name)}";
 }

@@ -24,8 +24,8 @@ internal static class TopologyRules
         if (others.IsEmpty) return null;
         var other = view.Goal.Slots[others.First];
         return new(
-            $"{other.Name} in zone {other.Zone} is down or in the set together with zone {view.Goal.Zones[zone]}",
-            $"bring {other.Name} back first ({Advice.Status} shows its task and last exit code); {OrSkip("one-zone")}");
+            $"{other.Name} in zone {other.Zone} would be down at the same time as slots in zone {view.Goal.Zones[zone]}",
+            $"bring {other.Name} back first (to see its task and last exit code, run {Advice.Status}); {OrSkip("one-zone")}");
     }
 
     /// <summary>Without a majority of the voting configuration there is no master, and without a master no write.</summary>
@@ -39,11 +39,11 @@ internal static class TopologyRules
         var down = (cluster.Voters & (set | view.Away | unable)).Count + cluster.AbsentVoters;
         var name = view.NameOf(masters.First);
         if (down * 2 >= total)
-            return new($"{down} of {Count(total, "voter")} would be down, half or more ({name} among them)", BringVotersBack);
+            return new($"{down} of {Count(total, "voter")} would be down ({name} among them), which leaves no majority", BringVotersBack);
         // A node that came back votes again only after a moment. Until then fewer vote, and one loss more would stop the cluster.
         var (voters, whole) = (cluster.Voters.Count, WholeConfiguration((view.Goal.Masters & cluster.Joined) - unable));
         return voters < whole
-            ? new($"the voting configuration has {voters} of {Count(whole, "voter")}, and {name} is to be stopped", BringVotersBack)
+            ? new($"{name} cannot stop while the voting configuration has only {voters} of {Count(whole, "voter")}", BringVotersBack)
             : null;
     }
 
@@ -72,7 +72,7 @@ internal static class TopologyRules
             // The only node of a tier has to be restarted some time; the set must then not take more.
             if (members.Count < 2 || !members.IsWithin(set)) continue;
             return new(
-                $"the set holds all {members.Count} nodes of tier {tier.ToString().ToLowerInvariant()}",
+                $"all {members.Count} nodes of tier {tier.ToString().ToLowerInvariant()} would be down at the same time",
                 $"give the tier a node in another zone; {OrSkip("tier-keeps-a-member")}");
         }
         return null;

@@ -3,14 +3,14 @@ using static Quorum.Rollout.Rules.WaysOut;
 
 namespace Quorum.Rollout.Rules;
 
-/// <summary>Protects Elasticsearch's long work from a stop. Work on other slots is no reason to wait.</summary>
+/// <summary>Keeps a node stop from interrupting a snapshot or a shrink. Only work on the slots that would stop delays the roll.</summary>
 internal static class WorkRules
 {
     public const string SnapshotName = "no-snapshot-running";
 
     /// <summary>
-    /// A snapshot reads each shard from its primary. If that node stops first, the snapshot lacks the shard. A person who asks for a
-    /// rollback has a cluster in trouble, so that does not wait.
+    /// Blocks a stop until running snapshots have saved the primaries on these slots, because a snapshot would otherwise lack those shards.
+    /// A rollback that a user requested does not wait, because the cluster is already in trouble.
     /// </summary>
     public static Obstacle? NoSnapshot(RollView view, SlotSet set)
     {
@@ -26,11 +26,12 @@ internal static class WorkRules
             text += $", with primaries still to save on {view.Goal.Names(needed)}";
         }
 
-        return new(text, $"wait for it: GET /_snapshot/_status; {OrSkip(SnapshotName)}");
+        return new(text, $"wait for the snapshot to finish: GET /_snapshot/_status; {OrSkip(SnapshotName)}");
     }
 
     /// <summary>
-    /// The snapshots of two repositories can overlap for ever. So each set lets one backup finish, and may interrupt the next one.
+    /// Tracks which backup the roll is waiting for. The snapshots of two repositories can overlap indefinitely, so before each stop the
+    /// roll waits for only one backup and may interrupt the next.
     /// </summary>
     public static RollMemory NoteBackups(RollMemory memory, ClusterSnapshot cluster)
     {
@@ -40,7 +41,7 @@ internal static class WorkRules
         return memory with { AwaitedBackup = awaited, FoundNoGap = !cluster.Backups.Contains(awaited) };
     }
 
-    /// <summary>A shrink needs a copy of each shard of its index on one node.</summary>
+    /// <summary>Blocks a stop that would disrupt a shrink, which needs a copy of every shard of its index on one node.</summary>
     public static Obstacle? NoShrink(RollView view, SlotSet set)
     {
         var cluster = view.Cluster;
@@ -50,7 +51,7 @@ internal static class WorkRules
             cluster.Shrinking.Contains(each.Index) && each.Touches(set - view.AwaitedByShrinks.GetValueOrDefault(each.Index)));
         if (shard is null) return null;
 
-        return new($"ILM is shrinking {shard.Index}", $"wait for it: GET /{shard.Index}/_ilm/explain; {OrSkip("no-ilm-shrink")}");
+        return new($"ILM is shrinking {shard.Index}", $"wait for the shrink: GET /{shard.Index}/_ilm/explain; {OrSkip("no-ilm-shrink")}");
     }
 
     /// <summary>Returns true when a stop of the set would leave a running snapshot without some of its shards.</summary>

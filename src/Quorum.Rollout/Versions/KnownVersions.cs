@@ -69,9 +69,9 @@ public sealed class KnownVersions
     public IEnumerable<string> Doubts(string running, DateTimeOffset now)
     {
         if (now.UtcDateTime - DateTime.Parse(AsOf, CultureInfo.InvariantCulture) > Life)
-            yield return $"the list of known versions is of {AsOf}: upgrade Quorum, or compare it with Elasticsearch's release notes";
+            yield return $"the list of known versions dates from {AsOf}: upgrade Quorum, or check Elasticsearch's release notes";
         if (!Lists(ElasticsearchVersion.Parse(running)))
-            yield return $"Elasticsearch {running} runs, and the list of versions does not know it: read its release notes";
+            yield return $"the cluster runs Elasticsearch {running}, which is not in the list of known versions: read its release notes";
     }
 
     /// <summary>
@@ -103,7 +103,7 @@ public sealed class KnownVersions
         var endsOfSupport = document.Support?.Ends.Values ?? [];
         foreach (var day in document.Releases.Days.Values.SelectMany(days => days).Prepend(document.AsOf).Concat(endsOfSupport))
         {
-            if (!DateOnly.TryParseExact(day, "yyyy-MM-dd", out _)) throw new JsonException($"\"{day}\" is not a day like 2026-01-31");
+            if (!DateOnly.TryParseExact(day, "yyyy-MM-dd", out _)) throw new JsonException($"\"{day}\" is not a date like 2026-01-31");
         }
         var limits = document.Versions.SelectMany(bad => new[] { bad.From, bad.To })
             .Concat(document.Steps.SelectMany(step => new[] { step.FromAtLeast, step.FromAtMost, step.ToAtLeast, step.ToAtMost }))
@@ -141,13 +141,13 @@ public sealed class KnownVersions
         var refused = known.Where(found => allowed?.Contains(found.Problem.Name) != true).ToList();
         if (refused.Count == 0) return [.. known.Select(found => found.Problem.Name).Distinct(StringComparer.Ordinal)];
         var lines = refused.Select(found =>
-            $"Elasticsearch {found.Step} is refused: {found.Problem.Text} ({found.Problem.Name}; {found.Problem.Source}; list of {AsOf})");
+            $"Elasticsearch {found.Step} is refused: {found.Problem.Text} ({found.Problem.Name}; {found.Problem.Source}; as of {AsOf})");
         var names = refused.Select(found => found.Problem.Name).Distinct(StringComparer.Ordinal);
         var isBadItself = refused[0].Step == target;
         var wayOut = isBadItself ? InsteadOf(to, present) ?? refused[^1].Problem.WayOut : refused[0].Problem.WayOut;
         throw new StageException(
             string.Join(Environment.NewLine, lines),
-            $"{wayOut}; or, knowing the risk, --allow-versions {string.Join('+', names)}");
+            $"{wayOut}; or accept the risk with --allow-versions {string.Join('+', names)}");
     }
 
     /// <summary>
@@ -175,12 +175,12 @@ public sealed class KnownVersions
         var problems = new List<KnownProblem>();
         if (to < from)
         {
-            const string refused = "Elasticsearch does not start on a data path of a newer version";
-            problems.Add(new(Downgrade, refused, $"keep {from} or go forward", reference, true));
+            const string refused = "Elasticsearch does not start on data that a newer version has written";
+            problems.Add(new(Downgrade, refused, $"keep {from} or use a newer version", reference, true));
         }
         if (to.Major > from.Major + 1)
         {
-            var step = $"go through the last minor of {from.Major + 1}.x first";
+            var step = $"upgrade to the last minor version of {from.Major + 1}.x first";
             problems.Add(new(SkippedMajor, "a major version is skipped", step, reference, true));
         }
         if (to > from && string.CompareOrdinal(DayOf(to), DayOf(from)) < 0)
@@ -188,8 +188,8 @@ public sealed class KnownVersions
             var newer = NewestAfter(from, to.Major);
             problems.Add(new(
                 ReleasedEarlier,
-                $"{to} came out before {from} ({DayOf(to)}, {DayOf(from)}) and does not know all that {from} writes",
-                newer.IsKnown ? $"go to {newer}" : $"wait for the next release of {to.Major}.{to.Minor}",
+                $"{to} ({DayOf(to)}) was released before {from} ({DayOf(from)}) and cannot read everything that {from} writes",
+                newer.IsKnown ? $"upgrade to {newer}" : $"wait for the next release of {to.Major}.{to.Minor}",
                 "www.elastic.co/docs/deploy-manage/upgrade/deployment-or-cluster, Out-of-order releases",
                 false));
         }

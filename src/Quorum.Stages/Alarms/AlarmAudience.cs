@@ -7,19 +7,21 @@ using Quorum.Infra.Alarms;
 
 namespace Quorum.Alarms;
 
-/// <summary>Who gets the messages of a topic, and who should.</summary>
-/// <param name="Wanted">The addresses of <c>alarmEmails</c>. A team's own topic has none.</param>
+/// <summary>The actual and the expected subscribers of an SNS topic.</summary>
+/// <param name="Wanted">The addresses in <c>alarmEmails</c>. Empty for a topic that the team manages itself.</param>
 internal sealed record AlarmAudience(IReadOnlyList<string> Wanted, IReadOnlyList<Subscriber> Subscribers)
 {
     public static Remedy Remedy =>
-        $"Open the link in the mail from AWS Notifications ({Advice.Docs("alarms")}). An address that is not "
-        + $"subscribed gets a new one from {Advice.ProvisionInfra}";
+        $"Open the link in the mail from AWS Notifications ({Advice.Docs("alarms")}). To send a new confirmation mail to an "
+        + $"address that is not subscribed, run {Advice.ProvisionInfra}";
 
     public IReadOnlyList<string> Reached => [.. Subscribers.Where(each => each.IsConfirmed).Select(each => each.Name)];
 
     public IReadOnlyList<string> Problems => [.. NotReached.Select(WhyNotReached)];
 
-    /// <summary>Every mail has a link that ends its subscription, and AWS tells nobody else when it is opened.</summary>
+    /// <summary>
+    /// The addresses that get no alarms. Every mail has an unsubscribe link, and AWS notifies nobody else when it is used.
+    /// </summary>
     public IReadOnlyList<Ending> Endings => [.. NotReached.Select(EndingOf)];
 
     private IEnumerable<string> NotReached => Wanted.Except(Reached, StringComparer.OrdinalIgnoreCase);
@@ -37,9 +39,9 @@ internal sealed record AlarmAudience(IReadOnlyList<string> Wanted, IReadOnlyList
     private Ending EndingOf(string address)
     {
         const string confirm = "open the link in the mail from AWS Notifications";
-        Remedy subscribe = $"{Advice.ProvisionInfra}, then {confirm}; or take the address out of alarmEmails";
+        Remedy subscribe = $"{Advice.ProvisionInfra}, then {confirm}; or remove the address from \"alarmEmails\" in InfraOptions";
         var renewal = IsListed(address) ? confirm : subscribe;
-        return new("alarm-mail", "the alarms' mail", At: null, renewal) { Why = WhyNotReached(address) };
+        return new("alarm-mail", "the email subscription to the alarms", At: null, renewal) { Why = WhyNotReached(address) };
     }
 
     private string WhyNotReached(string address) =>

@@ -7,8 +7,8 @@ using Quorum.Foundation;
 namespace Quorum.Alarms;
 
 /// <summary>
-/// Raises the alarm that exists only for tests. CloudWatch itself then publishes, so the topic's policy and key are
-/// tried as on a bad day. A message of our own to the topic would prove neither.
+/// Raises the test alarm. CloudWatch then publishes to the topic as it does for a real alarm, which tests the topic's policy and KMS key.
+/// Publishing a message directly would test neither.
 /// </summary>
 internal sealed class TestAlarm(AwsClients aws, string name, IClock clock, CancellationToken cancellation)
 {
@@ -16,8 +16,8 @@ internal sealed class TestAlarm(AwsClients aws, string name, IClock clock, Cance
 
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(2), Pause = TimeSpan.FromSeconds(1);
 
-    /// <returns>The topics that took the message.</returns>
-    /// <exception cref="StageException">There is no such alarm, or a topic did not take the message.</exception>
+    /// <returns>The topics that accepted the message.</returns>
+    /// <exception cref="StageException">The alarm does not exist, or a topic did not accept the message.</exception>
     public async Task<IReadOnlyList<string>> RaiseAsync()
     {
         var alarm = await FindAsync();
@@ -29,7 +29,7 @@ internal sealed class TestAlarm(AwsClients aws, string name, IClock clock, Cance
                 Advice.ProvisionInfra);
         }
 
-        // Only a change of state notifies, and the last test may not be over.
+        // CloudWatch notifies only on a state change, and the alarm may still be raised from the previous test.
         if ($"{alarm["StateValue"]}" == "ALARM") await SetAsync("OK", "Another test begins.");
 
         var time = clock.Now.UtcDateTime.ToString("O", CultureInfo.InvariantCulture);
@@ -42,7 +42,7 @@ internal sealed class TestAlarm(AwsClients aws, string name, IClock clock, Cance
 
         throw new StageException(
             $"CloudWatch could not send the alarm {name}: {string.Join('\n', failures)}",
-            $"the topic must exist, and its policy and its key must admit CloudWatch: {Advice.Docs("alarms")}");
+            $"check that the topic exists, and that its policy and its KMS key allow CloudWatch to publish: {Advice.Docs("alarms")}");
     }
 
     private async Task<JsonNode> FindAsync()
@@ -50,14 +50,14 @@ internal sealed class TestAlarm(AwsClients aws, string name, IClock clock, Cance
         var answer = await CallAsync("DescribeAlarms", new() { ["AlarmNamePrefix"] = name });
         return Items(answer, "MetricAlarms").Find(alarm => $"{alarm["AlarmName"]}" == name)
             ?? throw new StageException(
-                $"There is no alarm {name}. It is deployed once the alarms have somebody to notify.",
-                $"set alarmEmails or alarmTopicArn in InfraOptions, then {Advice.DeployNewOption}");
+                $"There is no alarm {name}. Quorum deploys the test alarm only when the alarms have a recipient.",
+                $"set \"alarmEmails\" or \"alarmTopicArn\" in InfraOptions, then run {Advice.DeployNewOption}");
     }
 
     private Task<JsonNode> SetAsync(string state, string reason) =>
         CallAsync("SetAlarmState", new() { ["AlarmName"] = name, ["StateValue"] = state, ["StateReason"] = reason });
 
-    /// <returns>What CloudWatch says of its attempt at each topic.</returns>
+    /// <returns>The result that CloudWatch reports for each topic.</returns>
     private async Task<List<string>> WaitForReportsAsync(string reason, List<string> topics)
     {
         var wait = new Wait("CloudWatch to send the alarm", Limit, Pause, clock);
@@ -76,7 +76,10 @@ internal sealed class TestAlarm(AwsClients aws, string name, IClock clock, Cance
             $"read the alarm's history in the CloudWatch console, then {Advice.Again}");
     }
 
-    /// <summary>Goes by CloudWatch's own times, so that a wrong clock here cannot let an earlier test count.</summary>
+    /// <summary>
+    /// Returns the alarm's actions since this test raised it. Only CloudWatch's timestamps are compared, so a wrong local clock cannot make
+    /// an earlier test count.
+    /// </summary>
     private async Task<List<string>> ActionsSinceAsync(string reason)
     {
         var asked = new JsonObject { ["AlarmName"] = name, ["ScanBy"] = "TimestampDescending" };

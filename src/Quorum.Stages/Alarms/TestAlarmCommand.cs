@@ -8,12 +8,12 @@ using Quorum.Settings;
 
 namespace Quorum.Alarms;
 
-/// <summary>Sends a test alarm the way that every alarm takes, and says whom it went to.</summary>
+/// <summary>Sends a test alarm along the same route as a real alarm, and reports the recipients.</summary>
 internal sealed record TestAlarmCommand : Command
 {
     public override Effect Effect => Effect.ChangesCluster;
 
-    /// <summary>The alarm ends by itself, so an interrupted run leaves nothing to finish.</summary>
+    /// <summary>False, because the alarm resets by itself, so an interrupted run leaves nothing to finish.</summary>
     public override bool IsRecorded => false;
 
     public override Task<StageOutcome> PreviewAsync(CommandRun run)
@@ -21,11 +21,11 @@ internal sealed record TestAlarmCommand : Command
         var alarm = Observability.TestAlarmName(run.Settings.Infra);
         var summary = AlarmTopic.Notified(run.Settings.Infra).Any()
             ? $"would raise the alarm {alarm}, which notifies everybody who gets the alarms"
-            : "would reach nobody: InfraOptions has neither alarmEmails nor alarmTopicArn";
+            : "the test alarm would reach nobody: InfraOptions has neither alarmEmails nor alarmTopicArn";
         return Task.FromResult(StageOutcome.Planned(Name, summary));
     }
 
-    /// <exception cref="StageException">The alarm was not sent, or somebody who should get it does not.</exception>
+    /// <exception cref="StageException">The alarm was not sent, or an expected recipient is not subscribed.</exception>
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {
         await run.Context.RefuseWrongStackAsync(run.Cancellation);
@@ -54,7 +54,7 @@ internal sealed record TestAlarmCommand : Command
             {
                 // A team's own topic may belong to another account.
                 reached.Add(topic);
-                warnings.Add((StageOutcome.Warning, $"it is not known who is subscribed: {unread.Message}"));
+                warnings.Add((StageOutcome.Warning, $"the topic's subscribers could not be read: {unread.Message}"));
             }
         }
 

@@ -1,9 +1,9 @@
 namespace Quorum.Capacity;
 
 /// <summary>
-/// How fast a tier fills. Disk use has teeth, which repeat, and steps, which do not. A straight line through the bytes
-/// would follow both, so each hour is compared with the same hour of the cycle before. That difference is a rise. A
-/// tooth cancels out in it, and a step spoils only a few of the rises.
+/// Estimates how fast a tier's disks fill. Disk usage has a repeating sawtooth pattern and one-off jumps ("steps"), and both would distort
+/// a linear fit. Each hour is therefore compared with the same hour of the previous cycle, and the difference is called a "rise". The
+/// sawtooth cancels out, and a step distorts only a few rises.
 /// </summary>
 internal sealed class Growth
 {
@@ -12,10 +12,10 @@ internal sealed class Growth
     /// <summary>The history is long enough to see a weekly cycle repeat.</summary>
     public const int HistoryHours = 2 * Week + Day;
 
-    /// <summary>A rise belongs to a step if it is more than this many median deviations from the median.</summary>
+    /// <summary>A change in disk usage counts as a one-off jump if it is more than this many median deviations from the median.</summary>
     private const int UsualDistances = 5;
 
-    /// <summary>With more steps than this in a week, steps are normal for the tier, and count as growth.</summary>
+    /// <summary>If disk usage jumps more often than this in a week, the jumps count as normal growth.</summary>
     private const int MostSteps = 2;
 
     private readonly double[] _hours;
@@ -36,7 +36,7 @@ internal sealed class Growth
     /// <summary>The growth in bytes a day.</summary>
     public double PerDay { get; }
 
-    /// <summary>A deletion took back most of the week's growth. It may be a cycle that has not repeated yet.</summary>
+    /// <summary>True if a deletion undid most of the week's growth. The deletion may be periodic, but has not recurred yet.</summary>
     public bool MayShrinkAgain { get; }
 
     /// <param name="hours">The bytes in use in each hour up to now, the oldest first. NaN means not known.</param>
@@ -51,8 +51,7 @@ internal sealed class Growth
     public static int KnownHours(double[] hours) => hours.TakeLast(Week).Count(double.IsFinite);
 
     /// <summary>
-    /// Returns the days until the tier first holds so many bytes. It assumes that the last cycle repeats, each time
-    /// higher by the growth.
+    /// Returns the days until disk usage first reaches the limit, assuming that the last cycle repeats and grows at the current rate.
     /// </summary>
     /// <param name="now">The bytes in use now.</param>
     public double DaysUntil(double limit, double now)
@@ -60,7 +59,7 @@ internal sealed class Growth
         if (now >= limit) return 0;
         if (PerDay <= 0) return double.PositiveInfinity;
 
-        // A peak that is further above the present than the whole swing of the cycle before was deleted for good.
+        // If a peak exceeds the current usage by more than the previous cycle's range, assume that its data was deleted permanently.
         double[] before = [.. Cycle(1).Select(hour => hour.Bytes + hour.DaysAgo * PerDay)];
         var highest = before.Length == 0 ? double.PositiveInfinity : now + before.Max() - before.Min();
 
@@ -77,13 +76,13 @@ internal sealed class Growth
         }
     }
 
-    /// <param name="net">The average of all rises, steps included.</param>
+    /// <param name="net">The average growth per cycle, including one-off jumps.</param>
     private double RisePerCycle(double[] rises, double net)
     {
         var usual = WithoutSteps(rises);
         var rise = usual.Average();
 
-        // One step spoils a cycle's worth of rises.
+        // One jump in disk usage distorts the hourly comparisons for a full cycle.
         var hasManySteps = rises.Length - usual.Length > MostSteps * _cycle;
         if (hasManySteps) return net >= rise ? net : RiseOfPeaks();
 
@@ -95,7 +94,7 @@ internal sealed class Growth
     {
         var median = Median(rises);
 
-        // In a short history a step can spoil most rises, but not both the first and the last.
+        // In a short history, one jump can distort most of the hourly comparisons, but not both the first and the last.
         if (_hours.Length < 2 * LeastHours)
         {
             var least = Math.Min(rises[0], rises[^1]);
@@ -106,7 +105,9 @@ internal sealed class Growth
         return [.. rises.Where(rise => Math.Abs(rise - median) <= distance)];
     }
 
-    /// <summary>Returns the hours of a cycle. A gap may hide the peak, so an earlier cycle fills it.</summary>
+    /// <summary>
+    /// Returns the hourly usage of one cycle. Missing hours are filled from an earlier cycle, because they may hide the peak.
+    /// </summary>
     /// <param name="back">0 is the last cycle, and 1 the one before it.</param>
     private IEnumerable<(double DaysAgo, double Bytes)> Cycle(int back) => Enumerable.Reverse(_hours)
         .Select((bytes, ago) => (Ago: ago, Bytes: bytes))
@@ -116,8 +117,8 @@ internal sealed class Growth
         .Select(hour => ((double)hour.Ago / Day, hour.Bytes));
 
     /// <summary>
-    /// Returns the length of the cycle in hours. It is a day, unless another length makes the rises much more alike,
-    /// and not only because of one step.
+    /// Returns the length of the usage cycle in hours. The default is a day. Another length is chosen only if it fits the data much better,
+    /// even after one jump in usage is ignored.
     /// </summary>
     private int FindCycle()
     {
@@ -135,11 +136,13 @@ internal sealed class Growth
         return Spread(cycle, window) / Spread(Day, window, forgiven: Day);
     }
 
-    /// <summary>Returns the hours to look at: a week, or as long as it takes to tell a tooth from one step.</summary>
+    /// <summary>
+    /// Returns how many hours to analyse: a week, or longer if needed to distinguish a repeating pattern from a one-off jump.
+    /// </summary>
     private static int Window(int cycle) => Math.Max(Week, 2 * cycle + Day);
 
-    /// <param name="forgiven">How many of the most unusual rises do not count.</param>
-    /// <returns>NaN when gaps leave too few rises to judge.</returns>
+    /// <param name="forgiven">The number of outliers to ignore.</param>
+    /// <returns>NaN when too much data is missing.</returns>
     private double Spread(int cycle, int window, int forgiven = 0)
     {
         var rises = Rises(cycle, window);

@@ -9,16 +9,15 @@ using Quorum.Settings;
 namespace Quorum.Capacity;
 
 /// <summary>
-/// Makes forecasts from the nodes' disks, their history in CloudWatch and the price. If something cannot be read, the
-/// forecast says so.
+/// Creates capacity forecasts from the nodes' disk usage, its history in CloudWatch and the price of volumes. A forecast reports any input
+/// that could not be read.
 /// </summary>
 internal sealed class RoomReader(QuorumSettings settings, IClock clock, InfraOutputs infra)
 {
     private const int SlotsNamed = 3;
 
     /// <summary>
-    /// Forecasts are cached by tier and hour, because AWS bills each reading and <c>Status --watch</c> asks every two
-    /// seconds.
+    /// Forecasts are cached by tier and hour, because CloudWatch bills each query and <c>Status --watch</c> polls every two seconds.
     /// </summary>
     private readonly Dictionary<(string Tier, DateTimeOffset Hour), TierForecast> _forecasts = [];
     private Prices? _prices;
@@ -51,7 +50,7 @@ internal sealed class RoomReader(QuorumSettings settings, IClock clock, InfraOut
             _forecasts[(tier.Name, hour)] = forecast;
         }
 
-        // The growth is cached, but the disks are the present ones.
+        // Combine the cached growth rate with the current disk usage.
         return forecast with { Tier = tier };
     }
 
@@ -67,7 +66,7 @@ internal sealed class RoomReader(QuorumSettings settings, IClock clock, InfraOut
         string[] old = [.. silent.Where(slot => percent[slot].Any(double.IsFinite))];
         if (old.Length > 0)
         {
-            var why = $"the start-up script of {Words.List(old, SlotsNamed)} is too old to report bytes; "
+            var why = $"the start-up script of {Words.List(old, SlotsNamed)} is too old to report disk usage in bytes; "
                 + $"after a Deploy, run {Advice.RefreshInstances}";
             return new(tier, null, why);
         }
@@ -83,7 +82,7 @@ internal sealed class RoomReader(QuorumSettings settings, IClock clock, InfraOut
     {
         if (!failure.Message.Contains("AccessDenied", StringComparison.Ordinal)) return failure.Message;
 
-        return $"this role may not call {SlotMetrics.Right}; an administrator's Deploy gives Quorum's roles the right";
+        return $"this role may not call {SlotMetrics.Right}; Quorum's roles get that permission when an administrator deploys";
     }
 
     private string Price(int gib)

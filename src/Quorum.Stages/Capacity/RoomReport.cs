@@ -2,7 +2,7 @@ using Quorum.Foundation;
 
 namespace Quorum.Capacity;
 
-/// <summary>The forecasts of a smoke test.</summary>
+/// <summary>The capacity forecasts that a smoke test produces.</summary>
 internal sealed record RoomReport(IReadOnlyList<TierRoom> Tiers)
 {
     public const string Fact = "room";
@@ -10,7 +10,8 @@ internal sealed record RoomReport(IReadOnlyList<TierRoom> Tiers)
     public IEnumerable<KeyValuePair<string, string>> Facts => Tiers.Select(FactOf);
 
     /// <summary>
-    /// The text that <c>nightly-issue.sh</c> reads. It is empty when nothing is sure, so that an open issue stays open.
+    /// The text that <c>nightly-issue.sh</c> reads. It is empty when the forecasts are inconclusive, so that an open GitHub issue stays
+    /// open.
     /// </summary>
     public string ForTheIssue
     {
@@ -28,7 +29,8 @@ internal sealed record RoomReport(IReadOnlyList<TierRoom> Tiers)
 }
 
 /// <summary>
-/// What people and programs are told of a tier's disks. Days are 0 for now, and null for never or not known.
+/// The reported disk forecast of a tier. A number of days is 0 if the limit is already reached, and null if it will never be reached or is
+/// unknown.
 /// </summary>
 /// <param name="IsUrgent">Whether the nightly run opens an issue.</param>
 internal sealed record TierRoom(

@@ -4,15 +4,15 @@ using Quorum.Provisioning;
 
 namespace Quorum.Capacity;
 
-/// <summary>Slots whose disks fill together, since copies move between them.</summary>
+/// <summary>A group of slots whose disks fill together, because shards move between them.</summary>
 /// <param name="Disks">The disks of the slots that are in the cluster, including the leaving ones.</param>
-/// <param name="Removed">Slots that held the tier's data earlier. Their history is the tier's too.</param>
+/// <param name="Removed">Slots that previously held the tier's data. Their past usage counts towards the tier's history.</param>
 internal sealed record Tier(
     string Name, IReadOnlyList<SlotDisk> Disks, IReadOnlyList<string> Removed, DiskWatermark Low)
 {
     /// <summary>
-    /// Hot comes before content, so that it names a group with both roles. Frozen is left out, because its disk is a
-    /// cache.
+    /// The roles that get a forecast. Hot comes first, so that a group with the hot and content roles is called "hot". Frozen is omitted,
+    /// because its disk is a cache.
     /// </summary>
     private static readonly string[] Roles =
         [.. NodeRole.Tiers.Except([NodeRole.Frozen]).OrderBy(role => role != NodeRole.Hot)];
@@ -41,13 +41,13 @@ internal sealed record Tier(
         }
     }
 
-    /// <summary>The node group that has most of the tier's room.</summary>
+    /// <summary>The node group that provides the largest share of the tier's disk capacity.</summary>
     public IGrouping<string, SlotDisk> MainGroup =>
         Staying.GroupBy(disk => disk.Slot.Group).MaxBy(group => group.Sum(disk => disk.Size))!;
 
     private IEnumerable<SlotDisk> Staying => Disks.Where(disk => !disk.Slot.Leaving);
 
-    /// <summary>A tier is left out while the disk of one of its slots is not known.</summary>
+    /// <summary>Returns the cluster's tiers. A tier is omitted if the disk usage of any of its slots is unknown.</summary>
     public static IReadOnlyList<Tier> Of(InfraOutputs infra, IReadOnlyList<NodeStats> nodes, DiskWatermark low)
     {
         var disks = from slot in infra.Slots
@@ -57,11 +57,14 @@ internal sealed record Tier(
                     select new SlotDisk(slot, size, size - node.DiskAvailableBytes!.Value);
         var tiers = Roles.Select(role => OfRole(role, infra, disks, low)).OfType<Tier>();
 
-        // Roles that are on the same slots make one tier.
+        // Roles that share the same slots are reported as one tier.
         return [.. tiers.DistinctBy(tier => string.Join(' ', tier.Staying.Select(disk => disk.Slot.Name)))];
     }
 
-    /// <summary>A slot counts from its first report to its last. A gap between them is a gap in the sum.</summary>
+    /// <summary>
+    /// Adds up the slots' usage for each hour. A slot counts only between its first and last data point. If a data point in that period is
+    /// missing, the sum for that hour is NaN.
+    /// </summary>
     /// <param name="slots">Each slot's bytes in each hour. NaN means that it did not report.</param>
     public static double[] Sum(IReadOnlyList<double[]> slots)
     {

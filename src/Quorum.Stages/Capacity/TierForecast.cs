@@ -3,19 +3,19 @@ using Quorum.Infra.Config;
 
 namespace Quorum.Capacity;
 
-/// <summary>How long a tier's disks last, and what would help.</summary>
+/// <summary>A forecast of when a tier's disks will be full, with the recommended change.</summary>
 /// <param name="Growth">Null when the growth is not known.</param>
 /// <param name="WhyUnknown">Says why the growth is not known.</param>
 internal sealed record TierForecast(Tier Tier, Growth? Growth, string WhyUnknown = "")
 {
     private const int UrgentDays = 14, AdvisedDays = 60, Year = 365;
 
-    /// <summary>A slower growth counts as none, because it would be printed as 0.0.</summary>
+    /// <summary>Growth below this rate counts as no growth, because it would be printed as 0.0.</summary>
     private const double LeastPercentADay = 0.05;
 
     /// <summary>
-    /// The size in GiB that the main group's volumes should have. It is null when they need no more, or when no size
-    /// is enough.
+    /// The recommended volume size in GiB for the tier's largest node group. Null if the volumes are large enough, or if even the maximum
+    /// size is too small.
     /// </summary>
     public int? AdvisedGiB
     {
@@ -39,11 +39,11 @@ internal sealed record TierForecast(Tier Tier, Growth? Growth, string WhyUnknown
     public static TierForecast From(Tier tier, double[] hours)
     {
         var known = Words.Count(Growth.KnownHours(hours), "hour");
-        return new(tier, Growth.Fit(hours), $"it needs 2 days of data, and has {known} of the last week");
+        return new(tier, Growth.Fit(hours), $"2 days of metrics are needed, but only {known} of the last week had data");
     }
 
     /// <param name="hasGroups">Whether the profile declares node groups.</param>
-    /// <param name="price">Says what so many GiB more cost.</param>
+    /// <param name="price">Returns the cost of a number of additional GiB, as text.</param>
     public TierRoom Tell(bool hasGroups, Func<int, string> price)
     {
         var days = DaysUntil(Tier.Limit);
@@ -55,14 +55,16 @@ internal sealed record TierForecast(Tier Tier, Growth? Growth, string WhyUnknown
         {
             var share = Percent(Tier.LimitWithoutAZone!.Value);
             var when = When(daysWithoutAZone);
-            lines.Add($"{Tier.Name}: too full to rebuild a lost zone's copies (over {share:0} %){when}");
+            lines.Add($"{Tier.Name}: too full (over {share:0} %) to rebuild the shards of a lost zone{when}");
         }
 
         var isUrgent = Within(UrgentDays, Tier.Limit);
         return new(Tier.Name, days, daysWithoutAZone, isUrgent, lines) { IsKnown = Growth is not null };
     }
 
-    /// <summary>Adds half and rounds up. The step is large because AWS limits how often a volume may change.</summary>
+    /// <summary>
+    /// Increases the size by 50 % and rounds up. The step is large because AWS limits how often a volume can be modified.
+    /// </summary>
     private static int NextSize(int gib)
     {
         var rounded = (int)Math.Ceiling(gib * 1.5 / 10) * 10;
@@ -75,7 +77,7 @@ internal sealed record TierForecast(Tier Tier, Growth? Growth, string WhyUnknown
         if (Growth is null) return $"; no forecast: {WhyUnknown}";
         if (!Grows) return ", not growing";
 
-        return $", +{Percent(Growth.PerDay):0.0} % a day; the low watermark{When(days)}";
+        return $", +{Percent(Growth.PerDay):0.0} % a day; reaches the low watermark{When(days)}";
     }
 
     private string Change(bool hasGroups, Func<int, string> price)
@@ -85,12 +87,12 @@ internal sealed record TierForecast(Tier Tier, Growth? Growth, string WhyUnknown
         if (AdvisedGiB is not { } gib)
         {
             var setting = hasGroups ? "PerZone" : "SlotsPerZone";
-            return $"no volume is large enough: raise {setting}{where}";
+            return $"even the largest volume size is too small: raise {setting}{where}";
         }
 
         var now = group.First().GiB;
         var added = (gib - now) * group.Count();
-        return $"VolumeSize {now} → {gib}{where}: {price(added)}, no restart";
+        return $"raise VolumeSize from {now} to {gib}{where}: {price(added)}, no restart";
     }
 
     private bool IsTight(Tier tier) =>
@@ -101,7 +103,7 @@ internal sealed record TierForecast(Tier Tier, Growth? Growth, string WhyUnknown
         var left = DaysUntil(limit);
         if (left is null || left >= days) return false;
 
-        // A forecast does not count while data may be deleted again. A limit that is already reached does.
+        // Ignore the forecast if data may be deleted again, unless the limit is already reached.
         return left == 0 || !Growth!.MayShrinkAgain;
     }
 

@@ -4,8 +4,8 @@ using Quorum.Secrets;
 namespace Quorum.Certificates;
 
 /// <summary>
-/// Gives the CA a new end. Its name and its key stay, so the former and the new copy accept the same certificates, and
-/// nodes and clients can change over one by one, whenever they restart.
+/// Extends the CA's validity. Its name and key stay the same, so the old and the new CA certificate validate the same node certificates.
+/// Nodes and clients can therefore switch one by one, whenever they restart.
 /// </summary>
 internal sealed class CaExtension(SecretStore store, SecretNames names, IClock clock)
 {
@@ -13,26 +13,26 @@ internal sealed class CaExtension(SecretStore store, SecretNames names, IClock c
     {
         var published = await PublishedAsync(cancellation);
 
-        // A rotation that was left half done has two CAs.
+        // An unfinished rotation has two CAs, so extend both.
         foreach (var name in (string[])[names.CurrentCa, names.NextCa])
         {
             if (await ExtendAsync(name, cancellation) is { } certificate) published = published.WithNewCopy(certificate);
         }
 
-        // The published text is written last, because its date says whether there is still something to do.
+        // Write the trust bundle last, because a later run uses its expiry date to decide whether the extension is complete.
         await store.WriteAsync(names.TrustedCas, published.ToText(), overwrite: true, cancellation);
     }
 
-    /// <summary>Makes another CA at once. Every node and every client must restart before it accepts the others.</summary>
+    /// <summary>Replaces the CA immediately. Nodes and clients trust the new CA only after they restart.</summary>
     public async Task ReplaceAsync(CancellationToken cancellation)
     {
-        // A rotation that died before its first step has left a CA, which may be as old as the lost one.
+        // A rotation that was interrupted before its first step leaves an unused CA, which may be as old as the CA being replaced.
         await ExtendAsync(names.NextCa, cancellation);
 
         using var made = CertificateAuthority.Create(names.ClusterName, clock.Now);
         var published = await PublishedAsync(cancellation) with { Cluster = made.CertificatePem };
 
-        // The key is written last, because a run that finds it takes the CA as published.
+        // Write the key last, because a later run that finds the key assumes that the CA has been published.
         await store.WriteAsync(names.TrustedCas, published.ToText(), overwrite: true, cancellation);
         await store.WriteSecretAsync(names.CurrentCa, made.ToPem(), overwrite: true, cancellation);
     }

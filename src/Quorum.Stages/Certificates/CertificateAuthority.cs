@@ -76,7 +76,7 @@ public sealed class CertificateAuthority : IDisposable
             key.Dispose();
             throw new StageException(
                 $"The cluster's CA cannot be read: {e.Message}",
-                $"delete the SSM parameter /quorum-ca/<cluster>/current, then {Advice.RotateSecrets} makes a new one in three rolls",
+                $"delete the SSM parameter /quorum-ca/<cluster>/current, then create a new CA (three rolls) with {Advice.RotateSecrets}",
                 e);
         }
     }

@@ -4,10 +4,10 @@ using Quorum.Secrets;
 
 namespace Quorum.Certificates;
 
-/// <summary>Turns the certificates' dates into items of the list of all that ends.</summary>
+/// <summary>Converts the certificates' expiry dates into entries for the list of everything that expires.</summary>
 internal static class CertificateEndings
 {
-    private const string StoreANewOne = "store the new one in the parameter that httpsCertificate names";
+    private const string StoreANewOne = "store a new certificate in the SSM parameter that httpsCertificate specifies";
 
     public static IEnumerable<Ending> Of(CertificateLives lives)
     {
@@ -20,7 +20,7 @@ internal static class CertificateEndings
         if (lives.Https is { } https)
         {
             var dueFrom = Ending.LastPart(CertificateLives.Parts, https.Begins, https.Ends);
-            if (lives.Expired is null) renewal = $"{StoreANewOne}, then {Advice.Deploy}";
+            if (lives.Expired is null) renewal = $"{StoreANewOne}, then run {Advice.Deploy}";
             yield return Item("https-certificate", "your HTTPS certificate", https.Ends, dueFrom, renewal);
         }
         else if (lives.State.FormerCaEnds is { } ends && ends > lives.Now)
@@ -32,22 +32,25 @@ internal static class CertificateEndings
             new(kind, what, at, how) { DueFrom = dueFrom, ByDeploy = lives.Expired is null };
     }
 
-    /// <summary>Returns the way out once something has expired.</summary>
+    /// <summary>Returns the advice for a cluster with an expired certificate.</summary>
     public static Remedy WayOut(CertificateLives lives)
     {
         var hasNewHttps = lives.State.Https is null || lives.State.HttpsLife?.Ends > lives.Now;
         if (!lives.HasHttpsExpired || hasNewHttps) return Advice.RenewCertificates;
 
-        return $"{StoreANewOne}, then {Advice.RenewCertificates}";
+        return $"{StoreANewOne}, then run {Advice.RenewCertificates}";
     }
 
-    /// <summary>Quorum cannot see which file an application has, so a person says when all have the new one.</summary>
+    /// <summary>
+    /// Returns the expiry of the old CA certificate that applications may still use. Quorum cannot see which certificate they have loaded,
+    /// so a user must confirm that all have the new one.
+    /// </summary>
     private static Ending CopiesOfTheCa(CertificateLives lives, DateTimeOffset ends)
     {
         var extended = lives.Ca.Ends - CertificateAuthority.CaValidity;
-        var what = $"each copy of the CA from before {Ending.Day(extended)}";
+        var what = $"the CA certificate that applications loaded before {Ending.Day(extended)}";
         Remedy remedy =
-            $"restart the applications, so that they read ca-certificate again, then {Advice.Deploy.With("--clients-restarted")}";
+            $"restart the applications, so that they read ca-certificate again, then run {Advice.Deploy.With("--clients-restarted")}";
         return new("ca-copies", what, ends, remedy) { DueFrom = Ending.LastPart(CertificateLives.Parts, extended, ends) };
     }
 }

@@ -5,7 +5,7 @@ using Quorum.Secrets;
 
 namespace Quorum.Certificates;
 
-/// <summary>Gives a cluster its certificates.</summary>
+/// <summary>Extension members for reading, creating and renewing a cluster's certificates.</summary>
 internal static class CertificateExtensions
 {
     extension(ProvisionedCluster cluster)

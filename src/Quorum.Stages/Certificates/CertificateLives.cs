@@ -6,38 +6,40 @@ using Quorum.Secrets;
 
 namespace Quorum.Certificates;
 
-/// <param name="Ends">The end of the node's own certificate.</param>
-/// <param name="Https">The life of the team's certificate on its port 9200; null when it has none.</param>
+/// <param name="Ends">When the node's own certificate expires.</param>
+/// <param name="Https">The validity period of the team's HTTPS certificate on port 9200, or null if the node has none.</param>
 internal sealed record SlotCertificates(string Slot, DateTimeOffset Ends, CertificateLife? Https)
 {
     public DateTimeOffset? Started { get; init; }
 
-    /// <summary>The second roll of a rotation has not reached it.</summary>
+    /// <summary>True if the slot still has its old certificate, because the second roll of a rotation has not restarted it yet.</summary>
     public bool HasFormerGeneration { get; init; }
 }
 
-/// <summary>Says when the cluster's certificates end, and what that asks of a deployment. It changes nothing.</summary>
+/// <summary>Reports when the cluster's certificates expire and what a deployment must renew. It changes nothing.</summary>
 /// <param name="Slots">The slots that have a service.</param>
 internal sealed record CertificateLives(
     DateTimeOffset Now, TlsState State, Signing Signed, CertificateLife Ca, IReadOnlyList<SlotCertificates> Slots)
 {
-    /// <summary>Everything is renewed in the last third of its life.</summary>
+    /// <summary>Every certificate is renewed in the last third of its validity period.</summary>
     public const int Parts = 3;
 
-    /// <summary>Younger certificates are not signed again, so that frequent rolls do not write to SSM each time.</summary>
+    /// <summary>Certificates newer than this are not signed again, so that frequent rolls do not write to SSM each time.</summary>
     private static readonly TimeSpan Fresh = CertificateAuthority.NodeValidity / 12;
 
-    /// <summary>Why the life of the team's certificate is not known; null when it is, or when there is none.</summary>
+    /// <summary>Why the team's HTTPS certificate could not be read. Null if it was read, or if there is none.</summary>
     public string? WhyHttpsIsUnread { get; init; }
 
-    /// <summary>The dates of the former generation, to which a slot can go back. It is null outside a rotation's second roll.</summary>
+    /// <summary>
+    /// The dates of the previous certificates, which a slot uses if it is rolled back. Set only during a rotation's second roll.
+    /// </summary>
     public Signing? FormerSigned { get; init; }
 
     public int Generation => State.Certificates;
 
     public int FormerGeneration => Generation - 1;
 
-    /// <summary>Until then every node, and every revision that a roll may start, has a valid certificate.</summary>
+    /// <summary>The earliest expiry among the certificates of all nodes and of all revisions that a roll may start.</summary>
     public DateTimeOffset FirstEnd => new[] { NodesEnd, Https?.Ends, FormerSigned?.Ends }.Min()!.Value;
 
     public DateTimeOffset NodesEnd => Slots.Select(slot => slot.Ends).Append(Signed.Ends).Min();
@@ -57,11 +59,11 @@ internal sealed record CertificateLives(
 
     public bool HasHttpsExpired => Https?.Ends <= Now;
 
-    /// <summary>The slots that no client accepts, or that no other node does.</summary>
+    /// <summary>The slots whose node certificate or HTTPS certificate has expired.</summary>
     public IReadOnlyList<string> ExpiredSlots =>
         [.. Slots.Where(slot => slot.Ends <= Now || slot.Https?.Ends <= Now).Select(slot => slot.Slot)];
 
-    /// <summary>Says what has expired, and when. It is null when nothing has.</summary>
+    /// <summary>Describes which certificates have expired and when. Null if none has expired.</summary>
     public string? Expired
     {
         get
@@ -80,7 +82,7 @@ internal sealed record CertificateLives(
 
     public static DateTimeOffset DueFrom(DateTimeOffset caEnds) => caEnds - (CertificateAuthority.CaValidity / Parts);
 
-    /// <summary>Returns the state that says that these certificates are now in SSM.</summary>
+    /// <summary>Returns the TLS state, updated with the dates of the certificates that are now in SSM.</summary>
     public TlsState With(CertificateLife stored, int generation)
     {
         var isFormer = generation == FormerGeneration;
@@ -90,17 +92,17 @@ internal sealed record CertificateLives(
             : State with { Signed = Signed.Then(stored, starts) };
     }
 
-    /// <summary>Returns the lines of a plan.</summary>
-    /// <param name="rolls">The deployment restarts a slot.</param>
+    /// <summary>Returns the lines that describe certificate renewals in a plan.</summary>
+    /// <param name="rolls">Whether the deployment restarts any slot.</param>
     public IEnumerable<string> Planned(bool rolls)
     {
         if (IsCaDue)
-            yield return $"extend the CA, which ends on {Ending.Day(Ca.Ends)}; that restarts no node, only a Kibana";
+            yield return $"extend the CA, which expires on {Ending.Day(Ca.Ends)}; no node restarts for this, but Kibana does if deployed";
 
         if (AreNodesDue)
-            yield return $"renew the nodes' certificates, which end on {Ending.Day(NodesEnd)}; the CA stays";
+            yield return $"renew the nodes' certificates, which expire on {Ending.Day(NodesEnd)}; the CA stays the same";
         else if (rolls && AreStale)
-            yield return "the slots that restart take fresh certificates of the same CA along";
+            yield return "the slots that restart also get renewed certificates from the same CA";
     }
 
     /// <returns>Null when nothing has expired.</returns>
@@ -108,7 +110,7 @@ internal sealed record CertificateLives(
     {
         if (Expired is not { } expired) return null;
 
-        var why = $"No slot was touched, because {expired}. A roll needs nodes that answer and can join.";
+        var why = $"No slot was touched, because {expired}. A roll needs valid certificates to reach the nodes and let them rejoin.";
         return new(why, CertificateEndings.WayOut(this));
     }
 

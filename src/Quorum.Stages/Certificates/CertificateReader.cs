@@ -9,7 +9,9 @@ using Quorum.Secrets;
 
 namespace Quorum.Certificates;
 
-/// <summary>Reads when the certificates end. It asks only SSM and ECS, and the nightly's role may do so.</summary>
+/// <summary>
+/// Reads the certificates' expiry dates. It queries only SSM and ECS, which the nightly workflow's role is allowed to do.
+/// </summary>
 internal sealed class CertificateReader(
     RollSite site, EcsClusterReader revisions, SecretStore store, SecretNames names, IClock clock)
 {
@@ -23,7 +25,7 @@ internal sealed class CertificateReader(
         var published = TrustBundle.Parse(await store.ReadAsync(names.TrustedCas, cancellation));
         if (CertificateLife.AllOf(published.Cluster) is not [_, ..] cas) return null;
 
-        // A rotation adds its CA at the end, before it notes its first step. That CA signs from the second roll on.
+        // A rotation appends its new CA to the bundle before it records its first step. The new CA signs only from the second roll on.
         var ca = state.Step is null or RotationStep.Trust ? cas[0] : cas[^1];
         var signed = state.Signed ?? Signing.Along(ca);
         var formerSigned = state.Step == RotationStep.Certificates ? state.FormerSigned ?? Signing.Along(cas[0]) : null;
@@ -61,7 +63,9 @@ internal sealed class CertificateReader(
         }
     }
 
-    /// <summary>Returns the life of the team's certificate that a revision names, or null when it names none.</summary>
+    /// <summary>
+    /// Returns the validity period of the team's HTTPS certificate in a task definition revision, or null if it has none.
+    /// </summary>
     public async Task<CertificateLife?> HttpsAsync(TlsState state, string revision, CancellationToken cancellation)
     {
         if (await ParameterAsync(revision, TaskSecrets.HttpsVariable, cancellation) is not { } parameter) return null;
@@ -80,11 +84,11 @@ internal sealed class CertificateReader(
         return parameter?.EndsWith(names.Certificate(state.Certificates - 1, slot), StringComparison.Ordinal) == true;
     }
 
-    /// <summary>Returns the ARN from which a revision fills a variable, or null.</summary>
+    /// <summary>Returns the ARN of the parameter from which a task definition revision reads an environment variable, or null.</summary>
     private async Task<string?> ParameterAsync(string revision, string variable, CancellationToken cancellation)
     {
         var definition = await AwsFailures.Explain(
-            $"{revision} could not be read", "ecs:DescribeTaskDefinition",
+            $"Task definition {revision} could not be read", "ecs:DescribeTaskDefinition",
             () => revisions.DefinitionAsync(revision, cancellation));
         return TaskDefinitionSpec.ContainerOf(definition)?.Secrets?.Find(secret => secret.Name == variable)?.ValueFrom;
     }

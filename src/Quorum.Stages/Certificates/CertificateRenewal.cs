@@ -6,27 +6,27 @@ using Quorum.Secrets;
 namespace Quorum.Certificates;
 
 /// <summary>
-/// Keeps the certificates in SSM young. Each is signed again for the key that it has, under the name that it has. So
-/// every revision starts with the newest one, and no client needs another CA. Only the holder of the lock uses this.
+/// Renews the certificates in SSM. Each certificate keeps its key and its parameter name, so every task definition revision starts with the
+/// newest certificate and no client needs a new CA. The caller must hold the cluster's lock.
 /// </summary>
 internal sealed class CertificateRenewal(
     CertificateReader reader, ClusterMaterial material, SecretStore store, SecretNames names, IClock clock)
 {
     private const string Subject = "certificates";
 
-    /// <summary>The dates of a cluster that was never renewed are worked out from its CA, and are not exact.</summary>
+    /// <summary>Allows for inexact dates: until the first renewal, the certificates' dates are estimated from the CA.</summary>
     private static readonly TimeSpan Tolerance = TimeSpan.FromDays(1);
 
     private readonly CaExtension _extension = new(store, names, clock);
 
     public required IProgress<StageProgress> Progress { get; init; }
 
-    /// <summary>Is called when other CAs are published, so that this run's clients read them again.</summary>
+    /// <summary>Called when the published CAs change, so that this run's clients reload them.</summary>
     public required Action CasChanged { get; init; }
 
     /// <summary>
-    /// Holds the noted dates against the certificates in SSM, and corrects them. They differ after an interrupted
-    /// signing, after a lost <c>tls/state</c>, and when a person has stored a certificate.
+    /// Compares the recorded expiry dates with the certificates in SSM, and corrects the record. The two differ if a renewal was
+    /// interrupted, if <c>tls/state</c> was lost, or if somebody stored a certificate manually.
     /// </summary>
     public async Task<CertificateLives?> CorrectDatesAsync(CancellationToken cancellation)
     {
@@ -36,15 +36,17 @@ internal sealed class CertificateRenewal(
         return lives.FormerSigned is { } former ? await CorrectAsync(lives, lives.FormerGeneration, former, cancellation) : lives;
     }
 
-    /// <exception cref="StageException">Something has expired, so no roll can work.</exception>
+    /// <exception cref="StageException">A certificate has expired, so no roll can succeed.</exception>
     public async Task RequireNoneExpiredAsync(CancellationToken cancellation)
     {
         var lives = await CorrectDatesAsync(cancellation);
         if (lives?.Refusal() is { } refusal) throw refusal;
     }
 
-    /// <summary>Renews what is due, before the goal of a deployment is made. The roll then brings it to the nodes.</summary>
-    /// <param name="clientsRestarted">No application has a copy of the CA from before its last extension.</param>
+    /// <summary>
+    /// Renews the certificates that are due, before a deployment plans its roll. The roll then delivers them to the nodes.
+    /// </summary>
+    /// <param name="clientsRestarted">Whether all applications have reloaded the CA since it was last extended.</param>
     public async Task<Renewed> RenewWhatIsDueAsync(bool clientsRestarted, CancellationToken cancellation)
     {
         if (await reader.ReadAsync(cancellation) is not { } lives) return Renewed.Nothing;
@@ -59,20 +61,20 @@ internal sealed class CertificateRenewal(
         if (lives.IsCaDue)
         {
             lives = await ExtendAsync(lives, cancellation);
-            done.Add($"the CA now lasts until {Ending.Day(lives.Ca.Ends)}");
+            done.Add($"the CA is now valid until {Ending.Day(lives.Ca.Ends)}");
         }
 
         if (lives.AreNodesDue)
         {
             if (lives.AreStale) lives = await SignAsync(lives, cancellation);
             await SaveAsync(lives, lives.State with { Renewal = lives.NextRenewal }, cancellation);
-            done.Add($"the nodes' certificates now last until {Ending.Day(lives.Signed.Ends)}");
+            done.Add($"the nodes' certificates are now valid until {Ending.Day(lives.Signed.Ends)}");
         }
 
         return new(done);
     }
 
-    /// <summary>Signs fresh certificates for a roll that happens anyway. The roll does not depend on it.</summary>
+    /// <summary>Renews the certificates early, because a roll restarts the nodes anyway. If this fails, the roll still continues.</summary>
     /// <returns>Null for a cluster without TLS, and after a failure.</returns>
     public async Task<CertificateLives?> FreshenAsync(CancellationToken cancellation)
     {
@@ -85,12 +87,12 @@ internal sealed class CertificateRenewal(
         }
         catch (StageException failure)
         {
-            Progress.Report(new(Subject, "not signed again", Detail: failure.Message));
+            Progress.Report(new(Subject, "not renewed", Detail: failure.Message));
             return null;
         }
     }
 
-    /// <summary>Makes all that is in SSM valid again. Every slot keeps its revision, so an interrupted roll can go on.</summary>
+    /// <summary>Makes all certificates in SSM valid again. Every slot keeps its revision, so an interrupted roll can resume.</summary>
     public async Task<CertificateLives> RestoreAsync(CertificateLives lives, CancellationToken cancellation) =>
         await RestoreFormerAsync(await RestorePresentAsync(lives, cancellation), cancellation);
 
@@ -103,8 +105,8 @@ internal sealed class CertificateRenewal(
     }
 
     /// <summary>
-    /// Without the CA's key, another CA takes over at once, because a rotation needs nodes that answer. That is the CA of a
-    /// rotation that has begun, since applications may have loaded it.
+    /// Renews the current certificates. If the CA's key is missing, the CA is replaced immediately, because a gradual rotation needs
+    /// reachable nodes. If a rotation has already begun, its new CA is used, since applications may have loaded that CA.
     /// </summary>
     private async Task<CertificateLives> RestorePresentAsync(CertificateLives lives, CancellationToken cancellation)
     {
@@ -129,7 +131,10 @@ internal sealed class CertificateRenewal(
             : await ReplaceAsync(lives, lives.Generation, cancellation);
     }
 
-    /// <summary>The second roll of a rotation still needs the former generation: for the slots that wait, and as its way back.</summary>
+    /// <summary>
+    /// Replaces the previous generation of certificates if it has expired. A rotation's second roll still needs that generation for slots
+    /// that have not restarted yet, and for a rollback.
+    /// </summary>
     private async Task<CertificateLives> RestoreFormerAsync(CertificateLives lives, CancellationToken cancellation) =>
         lives.FormerSigned?.Ends <= lives.Now ? await ReplaceAsync(lives, lives.FormerGeneration, cancellation) : lives;
 
@@ -137,13 +142,13 @@ internal sealed class CertificateRenewal(
     {
         if (await material.ReplaceAsync(generation, cancellation) is not { } stored) return lives;
 
-        Progress.Report(new(Subject, "replaced", Detail: $"by the new CA of the rotation, until {Ending.Day(stored.Ends)}"));
+        Progress.Report(new(Subject, "replaced", Detail: $"signed by the rotation's new CA, valid until {Ending.Day(stored.Ends)}"));
         return await SaveAsync(lives, lives.With(stored, generation), cancellation);
     }
 
     private async Task<CertificateLives> ExtendAsync(CertificateLives lives, CancellationToken cancellation)
     {
-        // The date is noted first, because nothing tells it once the CA is extended.
+        // Record the old expiry date first, because it cannot be recovered once the CA is extended.
         lives = await SaveAsync(lives, lives.State with { FormerCaEnds = lives.Ca.Ends }, cancellation);
         await _extension.ExtendAsync(cancellation);
         CasChanged();
@@ -156,7 +161,7 @@ internal sealed class CertificateRenewal(
     private async Task<CertificateLives> SignAsync(CertificateLives lives, CancellationToken cancellation)
     {
         var stored = await material.SignAgainAsync(lives.State, cancellation);
-        Progress.Report(new(Subject, "signed again", Detail: $"until {Ending.Day(stored.Ends)}"));
+        Progress.Report(new(Subject, "renewed", Detail: $"valid until {Ending.Day(stored.Ends)}"));
         return await SaveAsync(lives, lives.With(stored, lives.Generation), cancellation);
     }
 

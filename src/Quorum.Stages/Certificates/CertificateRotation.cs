@@ -16,15 +16,18 @@ public sealed class CertificateRotation(
     SecretStore store, SecretNames names, InfraOutputs infra, ClusterMaterial material,
     Func<string, CancellationToken, Task> roll, IClock clock)
 {
-    /// <summary>False: where clients have logins, the rotation stops after roll 1. They read the CAs when they start.</summary>
+    /// <summary>
+    /// Whether the clients have restarted, which makes them load the new CA. If false, and any client has a login, the rotation pauses
+    /// after roll 1.
+    /// </summary>
     public bool ClientsRestarted { get; init; }
 
     /// <returns>When the new certificates expire; null when the rotation waits for the clients.</returns>
     public async Task<DateTimeOffset?> RunAsync(CancellationToken cancellation)
     {
         var state = await material.StateAsync(cancellation)
-            ?? throw new StageException("This cluster has no certificates to rotate.", $"{Advice.Deploy} forms it, with them");
-        // Before the state names them: a task does not start when one of its parameters is missing.
+            ?? throw new StageException("This cluster has no certificates to rotate.", $"create the cluster first with {Advice.Deploy}");
+        // Create the rescue login's parameters before the state refers to them, because a task does not start if a parameter is missing.
         var rescue = new RescueLogin(store, names);
         await rescue.EnsureAsync(
             state with { Step = state.Step ?? RotationStep.Trust }, await store.NamesAsync(names.Path, cancellation), cancellation);
@@ -46,7 +49,7 @@ public sealed class CertificateRotation(
         return state.Signed?.Ends ?? clock.Now + CertificateAuthority.NodeValidity;
     }
 
-    /// <returns>The state afterwards. A roll signs old certificates again, and notes their dates there.</returns>
+    /// <returns>The TLS state after the roll, which may have renewed certificates and recorded their new dates.</returns>
     private async Task<TlsState> RollAsync(string what, CancellationToken cancellation)
     {
         await roll(what, cancellation);
@@ -107,7 +110,7 @@ public sealed class CertificateRotation(
 
     private StageException Gone() =>
         new(
-            $"The new CA is gone from {names.NextCa} while certificates are rotated to it.",
-            $"remove the step from {names.TlsState} ({{\"trust\":…,\"certificates\":…}}) and run {Advice.RotateSecrets} again: it "
-                + "starts with another new CA");
+            $"A certificate rotation is in progress, but its new CA is missing from the SSM parameter {names.NextCa}.",
+            $"remove only the key \"step\" from the JSON in {names.TlsState}, then start over "
+                + $"with another new CA: {Advice.RotateSecrets}");
 }

@@ -9,8 +9,8 @@ using Quorum.Provisioning;
 namespace Quorum.Secrets;
 
 /// <summary>
-/// Creates missing certificates and passwords in SSM and never overwrites a key or a password. So the next run completes a killed one, and
-/// two simultaneous runs agree. <c>tls/state</c> is written last and means that everything exists.
+/// Creates missing certificates and passwords in SSM. It never overwrites a key or a password, so an interrupted run can be repeated and
+/// concurrent runs get the same result. <c>tls/state</c> is written last, to show that everything exists.
 /// </summary>
 public sealed class ClusterMaterial(SecretStore store, SecretNames names, InfraOutputs infra, IClock clock)
 {
@@ -28,7 +28,7 @@ public sealed class ClusterMaterial(SecretStore store, SecretNames names, InfraO
         var slots = WithoutCertificate(generation, there);
         if (slots.Count > 0 || !there.Contains(names.TrustedCas))
         {
-            // When slots already have certificates, nobody trusts a new CA yet: that needs a rotation with its rolls.
+            // Reuse the CA if slots already have certificates. No node would trust a new CA without a rotation.
             using var ca = await CaAsync(state, made, cancellation);
             if (!there.Contains(names.TrustedCas) && await TrustAsync(ca, state, cancellation))
                 made.Add(names.TrustedCas);
@@ -48,11 +48,12 @@ public sealed class ClusterMaterial(SecretStore store, SecretNames names, InfraO
         if (slots.Count == 0) return;
         throw new StageException(
             $"Nothing was changed: the certificate or key of {string.Join(", ", slots.Select(slot => slot.Name))} is missing in SSM.",
-            $"{Advice.ProvisionInfra} makes it again");
+            $"create it again with {Advice.ProvisionInfra}");
     }
 
     /// <summary>
-    /// A name by which clients may reach the cluster and that its certificates lack: they are older than the name. Null when there is none.
+    /// Returns a DNS name of the cluster that its certificates do not cover because the name was added later, or null if they cover all
+    /// names.
     /// </summary>
     public async Task<string?> MissingNameAsync(CancellationToken cancellation)
     {
@@ -64,7 +65,7 @@ public sealed class ClusterMaterial(SecretStore store, SecretNames names, InfraO
         return DnsNames(slot).FirstOrDefault(name => !certificate.MatchesHostname(name, allowCommonName: false));
     }
 
-    /// <summary>Null before the first certificates.</summary>
+    /// <summary>Returns the TLS state, or null if no certificates have been created yet.</summary>
     public async Task<TlsState?> StateAsync(CancellationToken cancellation) =>
         await store.ReadAsync(names.TlsState, cancellation) is { } text ? TlsState.Parse(text) : null;
 
@@ -83,7 +84,9 @@ public sealed class ClusterMaterial(SecretStore store, SecretNames names, InfraO
             names.Certificate(generation, slot.Name), identity.CertificatePem, overwrite: certificateIsThere, cancellation);
     }
 
-    /// <summary>Returns the life of the slots' certificate that ends first, or null when they have none.</summary>
+    /// <summary>
+    /// Returns the validity period of the slot certificate that expires first, or null if the slots have no certificates.
+    /// </summary>
     internal async Task<CertificateLife?> LifeAsync(int generation, CancellationToken cancellation)
     {
         var pems = await SideBySide.ReadAsync(
@@ -91,11 +94,11 @@ public sealed class ClusterMaterial(SecretStore store, SecretNames names, InfraO
         return CertificateLife.AllOf(string.Join('\n', pems)).MinBy(life => life.Ends);
     }
 
-    /// <summary>The manual allows deleting the CA's key.</summary>
+    /// <summary>Returns whether the CA's key is in SSM. The manual allows users to delete it.</summary>
     internal async Task<bool> HasCaKeyAsync(TlsState state, CancellationToken cancellation) =>
         await SignerAsync(state, cancellation) is not null;
 
-    /// <summary>Gives each slot's key a new certificate in the place of its present one.</summary>
+    /// <summary>Replaces each slot's certificate with a new certificate for the same key.</summary>
     internal async Task<CertificateLife> SignAgainAsync(TlsState state, CancellationToken cancellation)
     {
         await RequireCertificatesAsync(cancellation);
@@ -113,13 +116,13 @@ public sealed class ClusterMaterial(SecretStore store, SecretNames names, InfraO
     }
 
     /// <summary>
-    /// Replaces an expired generation during a rotation, with certificates of the new CA. The keys are new too, because the
-    /// rotation may be the answer to a leak.
+    /// Replaces certificates that expired during a rotation with certificates from the new CA. The keys are replaced too, because a leaked
+    /// key may be the reason for the rotation.
     /// </summary>
     /// <returns>Null when the new CA's key is not in SSM.</returns>
     internal async Task<CertificateLife?> ReplaceAsync(int generation, CancellationToken cancellation)
     {
-        // The new CA moves to the place of the present one at the end of the second roll.
+        // The new CA becomes the current CA at the end of the second roll, so check both parameters.
         var pem = await store.ReadAsync(names.NextCa, cancellation) ?? await store.ReadAsync(names.CurrentCa, cancellation);
         if (pem is null) return null;
 
@@ -128,7 +131,7 @@ public sealed class ClusterMaterial(SecretStore store, SecretNames names, InfraO
         var signed = "";
         foreach (var slot in infra.Slots)
         {
-            // The certificate comes last, because its date says whether there is still something to do.
+            // Write the certificate last, because a later run uses its expiry date to decide whether the replacement is complete.
             (signed, var key) = ca.Issue(slot.Name, DnsNames(slot), Addresses(slot), now);
             await store.WriteSecretAsync(names.Key(generation, slot.Name), key, overwrite: true, cancellation);
             await store.WriteSecretAsync(names.Certificate(generation, slot.Name), signed, overwrite: true, cancellation);
@@ -138,8 +141,8 @@ public sealed class ClusterMaterial(SecretStore store, SecretNames names, InfraO
     }
 
     /// <summary>
-    /// A cluster that exists does not know a new password. So that one is also stored as the next password, which
-    /// <see cref="ClusterUsers"/> sets in the cluster. It cannot wait until then, because no task starts without it.
+    /// Creates the missing password of <c>elastic</c> immediately, because no task starts without it. An existing cluster does not know
+    /// this password yet, so it is also stored as the next password, which <see cref="ClusterUsers"/> applies later.
     /// </summary>
     private async Task<bool> MakeElasticPasswordAsync(TlsState? state, CancellationToken cancellation)
     {
@@ -153,7 +156,7 @@ public sealed class ClusterMaterial(SecretStore store, SecretNames names, InfraO
         return await store.WriteSecretAsync(names.ElasticPassword, password, overwrite: false, cancellation);
     }
 
-    /// <summary>During a rotation the nodes have certificates of two CAs.</summary>
+    /// <summary>Publishes the trusted CAs. During a rotation, both the old and the new CA are included.</summary>
     private async Task<bool> TrustAsync(CertificateAuthority signer, TlsState? state, CancellationToken cancellation)
     {
         var bundle = new TrustBundle(signer.CertificatePem, "");
@@ -178,7 +181,7 @@ public sealed class ClusterMaterial(SecretStore store, SecretNames names, InfraO
 
     private async Task<string?> SignerAsync(TlsState? state, CancellationToken cancellation)
     {
-        // In the second roll of a rotation the next CA has signed the present certificates.
+        // During the second roll of a rotation, the current certificates are signed by the next CA.
         var pem = state?.Step == RotationStep.Certificates ? await store.ReadAsync(names.NextCa, cancellation) : null;
         return pem ?? await store.ReadAsync(names.CurrentCa, cancellation);
     }
@@ -195,7 +198,7 @@ public sealed class ClusterMaterial(SecretStore store, SecretNames names, InfraO
         return CertificateAuthority.Read(
             pem
                 ?? throw new StageException(
-                    $"The CA's key is gone ({names.CurrentCa}), so no certificate can be made for a new slot.",
+                    $"The CA's key is gone ({names.CurrentCa}), so no certificate can be issued for a new slot.",
                     $"deploy without the new slots, replace the CA with {Advice.RotateSecrets}, then add them again"));
     }
 
@@ -204,7 +207,7 @@ public sealed class ClusterMaterial(SecretStore store, SecretNames names, InfraO
             ? [slot.HostName, slot.Name, endpoint, balancer, "localhost"]
             : [slot.HostName, slot.Name, "localhost"];
 
-    // On an account addresses change with the instances, and clients use names.
+    // On real AWS, IP addresses change with the instances, so clients use DNS names.
     private IEnumerable<IPAddress> Addresses(SlotOutputs slot) =>
         new[] { slot.Address, infra.BalancerAddress }.OfType<string>().Select(IPAddress.Parse).Append(IPAddress.Loopback);
 }

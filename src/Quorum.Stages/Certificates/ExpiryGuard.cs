@@ -4,18 +4,18 @@ using Quorum.Rollout;
 namespace Quorum.Certificates;
 
 /// <summary>
-/// Halts a roll when a certificate expires during it. A node that restarted then could not join the others, and the way
-/// back would lead to an expired certificate.
+/// Halts a roll if a certificate expires while it runs. A restarted node could then not rejoin the cluster, and a rollback would also use
+/// an expired certificate.
 /// </summary>
 internal sealed class ExpiryGuard(IEcsPort ecs, CertificateRenewal renewal, IClock clock) : IEcsPort
 {
-    /// <summary>A failed read must not end the checks for the rest of a long roll.</summary>
+    /// <summary>How soon to retry when the expiry dates could not be read, so that one failure does not disable the check.</summary>
     private static readonly TimeSpan Unknown = TimeSpan.FromMinutes(10);
 
     /// <summary>Null until the dates are read.</summary>
     private DateTimeOffset? _validUntil;
 
-    /// <summary>Makes the certificates in SSM fresh, and notes how long the roll needs no other look at them.</summary>
+    /// <summary>Renews the certificates in SSM if needed, and records when the roll must check them again.</summary>
     /// <exception cref="RefusedPortException">A slot's certificate has expired.</exception>
     public async Task FreshenAsync(CancellationToken cancellation)
     {
@@ -30,7 +30,9 @@ internal sealed class ExpiryGuard(IEcsPort ecs, CertificateRenewal renewal, IClo
     public ValueTask<ServiceWrite> CreateAsync(int slot, string taskDefinition, CancellationToken cancellation) =>
         ecs.CreateAsync(slot, taskDefinition, cancellation);
 
-    /// <summary>A stop must follow its decision at once, so it waits only for dates that are known to have passed.</summary>
+    /// <summary>
+    /// Stops a slot. A stop must not be delayed, so the certificates are checked first only if a known expiry date has passed.
+    /// </summary>
     public async ValueTask<ServiceWrite> StopAsync(int slot, CancellationToken cancellation)
     {
         if (_validUntil <= clock.Now) await FreshenAsync(cancellation);

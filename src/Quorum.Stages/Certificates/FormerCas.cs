@@ -3,9 +3,7 @@ using Quorum.Secrets;
 
 namespace Quorum.Certificates;
 
-/// <summary>
-/// Recognises a CA of Quorum's that a rotation has replaced. A node keeps the CAs of its start until it starts again.
-/// </summary>
+/// <summary>Recognises a Quorum CA that a rotation has replaced. A node keeps trusting such a CA until it restarts.</summary>
 internal sealed class FormerCas
 {
     private readonly List<string> _presentNames = [];
@@ -25,9 +23,7 @@ internal sealed class FormerCas
         }
     }
 
-    /// <param name="subject">
-    /// The subject of a certificate that a node has without its key. It may also belong to a team's own CA.
-    /// </param>
+    /// <param name="subject">The subject of a certificate that a node trusts but has no key for. This may also be a team's own CA.</param>
     public bool Include(string subject) =>
         subject.EndsWith("O=Quorum", StringComparison.Ordinal)
         && !_presentNames.Exists(name => subject.StartsWith(name, StringComparison.Ordinal));

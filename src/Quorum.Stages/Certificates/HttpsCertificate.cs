@@ -36,13 +36,13 @@ internal sealed record HttpsCertificate(NodeIdentity Identity, string RootPem)
         }
         catch (CryptographicException)
         {
-            throw Refused("a certificate in it is damaged");
+            throw Refused("the parameter contains a damaged certificate");
         }
 
-        if (all.Count == 0) throw Refused("it holds no certificate in PEM");
+        if (all.Count == 0) throw Refused("the parameter contains no certificate in PEM format");
 
         using var own = all.Select(each => WithKey(each, pem)).FirstOrDefault(each => each is not null)
-            ?? throw Refused("it lacks the key of the certificate, or that key has a password");
+            ?? throw Refused("the certificate's private key is missing or is protected by a password");
         using var key = (AsymmetricAlgorithm?)own.GetRSAPrivateKey() ?? own.GetECDsaPrivateKey()
             ?? throw Refused("its key is neither RSA nor ECDSA");
 
@@ -61,7 +61,7 @@ internal sealed record HttpsCertificate(NodeIdentity Identity, string RootPem)
 
         StageException Refused(string why) => new(
             $"The HTTPS certificate in {source} cannot be used: {why}. No node was touched.",
-            $"store the key, the certificate and its CAs up to the root there, "
+            $"store the private key, the certificate and its CAs up to the root in that parameter, "
                 + $"as one PEM text: {Advice.Docs("https-certificate")}");
     }
 
@@ -88,10 +88,10 @@ internal sealed record HttpsCertificate(NodeIdentity Identity, string RootPem)
 
     private static string Explain(X509ChainStatus status) => status.Status switch
     {
-        X509ChainStatusFlags.NotTimeValid => "it or a CA has expired, or is not valid yet",
+        X509ChainStatusFlags.NotTimeValid => "the certificate or one of its CAs has expired, or is not valid yet",
         X509ChainStatusFlags.PartialChain or X509ChainStatusFlags.UntrustedRoot =>
             "the root CA or an intermediate one is missing",
-        X509ChainStatusFlags.NotValidForUsage => "it is not meant for servers",
+        X509ChainStatusFlags.NotValidForUsage => "the certificate is not valid for server authentication",
         _ => status.StatusInformation.Trim(),
     };
 

@@ -8,19 +8,18 @@ namespace Quorum.Certificates;
 internal enum HttpsChange { None, Switched, WaitsForClients }
 
 /// <summary>
-/// Chooses the certificate that the next roll puts on port 9200. Nodes get a checked copy of the team's parameter under
-/// a name of its own, so a wrong value there reaches no node that restarts, and a rollback finds the former
-/// certificate.
+/// Chooses the certificate that the next roll installs on port 9200. Nodes read a validated copy of the team's parameter, stored under a
+/// unique name. A bad value in the team's parameter therefore never reaches a node, and a rollback still finds the previous certificate.
 /// </summary>
 internal sealed class HttpsChoice(SecretStore store, SecretNames names, InfraOutputs infra, IClock clock)
 {
     /// <summary>An advanced SSM parameter holds at most this many characters.</summary>
     private const int MaxParameter = 8192;
 
-    /// <summary>The present certificate has expired, so waiting for the clients would protect nobody.</summary>
+    /// <summary>True if the current certificate has expired. Clients cannot connect anyway, so the switch does not wait for them.</summary>
     public bool AreClientsLockedOut { get; init; }
 
-    /// <returns>Null for the cluster's own certificates.</returns>
+    /// <returns>The team's certificate, or null if the cluster uses its own certificates.</returns>
     public async Task<HttpsCertificate?> ReadAsync(string source, CancellationToken cancellation)
     {
         if (source.Length == 0) return null;
@@ -28,7 +27,7 @@ internal sealed class HttpsChoice(SecretStore store, SecretNames names, InfraOut
         var pem = await store.ReadAsync(source, cancellation);
         if (pem is null)
             throw new StageException(
-                $"httpsCertificate names the parameter {source}, which does not exist.",
+                $"httpsCertificate specifies the SSM parameter {source}, which does not exist.",
                 Advice.Docs("https-certificate"));
 
         string?[] hosts =
@@ -58,7 +57,7 @@ internal sealed class HttpsChoice(SecretStore store, SecretNames names, InfraOut
             if (wanted is not null && !await HasCopyAsync(wanted, cancellation))
                 await StoreCopyAsync(wanted, cancellation);
 
-            // Earlier releases did not note the life.
+            // Earlier releases did not record the validity period.
             if (switched != state) await store.WriteAsync(names.TlsState, switched.ToText(), overwrite: true, cancellation);
             return HttpsChange.None;
         }
@@ -93,7 +92,7 @@ internal sealed class HttpsChoice(SecretStore store, SecretNames names, InfraOut
         await store.WriteSecretAsync(names.HttpsKey(id), identity.KeyPem, overwrite: false, cancellation);
     }
 
-    /// <returns>False when it was already published.</returns>
+    /// <returns>False if the root CA was already published.</returns>
     private async Task<bool> TrustAsync(string root, CancellationToken cancellation)
     {
         var present = TrustBundle.Parse(await store.ReadAsync(names.TrustedCas, cancellation));
@@ -103,8 +102,8 @@ internal sealed class HttpsChoice(SecretStore store, SecretNames names, InfraOut
         // A rotation needs room for a second CA of the cluster.
         if (wanted.ToText().Length + wanted.Cluster.Length > MaxParameter)
             throw new StageException(
-                $"{names.TrustedCas} has no room for another CA.",
-                $"{Advice.RotateSecrets} drops those that are no longer in use");
+                $"The SSM parameter {names.TrustedCas} has no room for another CA.",
+                $"remove the CAs that are no longer in use by running {Advice.RotateSecrets}");
 
         return await store.WriteAsync(names.TrustedCas, wanted.ToText(), overwrite: true, cancellation);
     }

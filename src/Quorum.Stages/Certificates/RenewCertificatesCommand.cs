@@ -14,8 +14,8 @@ using Quorum.Secrets;
 namespace Quorum.Certificates;
 
 /// <summary>
-/// Leads out when a certificate has expired. It makes valid ones, and restarts the slots that have expired ones all at
-/// once, because a node that restarted alone could not join the others. It needs no answer from the cluster.
+/// Recovers a cluster whose certificates have expired. It issues valid certificates and restarts all affected slots together, because a
+/// node that restarted alone could not join the others. The cluster does not need to be reachable.
 /// </summary>
 internal sealed record RenewCertificatesCommand : Command
 {
@@ -52,7 +52,7 @@ internal sealed record RenewCertificatesCommand : Command
 
         var mayLackTheCa = run.Work.Resumed is not null || casBefore != await PublishedAsync(cluster, run.Cancellation);
 
-        // The new CA of a rotation that waits for the applications may have signed these certificates.
+        // If a rotation is waiting for the applications to restart, its new CA may have signed these certificates.
         var material = cluster.Secrets.Material;
         mayLackTheCa |= after.State.Step == RotationStep.Trust && !await material.HasCaKeyAsync(after.State, run.Cancellation);
         return (mayLackTheCa ? WithNewCas(outcome, cluster) : outcome).Advising(Advice.Status);
@@ -66,20 +66,20 @@ internal sealed record RenewCertificatesCommand : Command
         if (expired.IsEmpty) return NothingExpired(lives);
 
         var names = cluster.PresentGoal.Names(expired);
-        return StageOutcome.Planned(Name, $"would make valid certificates, and restart {names} at once");
+        return StageOutcome.Planned(Name, $"would issue valid certificates, and restart {names} at the same time");
     }
 
-    private static string LastUntil(DateTimeOffset ends) => $"the nodes' certificates last until {Ending.Day(ends)}";
+    private static string LastUntil(DateTimeOffset ends) => $"the nodes' certificates are valid until {Ending.Day(ends)}";
 
     private static StageException WithoutTls() =>
-        new("This cluster has no certificates to renew.", $"{Advice.Deploy} forms it, with them");
+        new("This cluster has no certificates to renew.", $"create the cluster first with {Advice.Deploy}");
 
     private static async Task<SlotSet> ExpiredAsync(
         ProvisionedCluster cluster, CertificateLives lives, CancellationToken cancellation)
     {
         var names = lives.ExpiredSlots;
 
-        // The dates do not know a certificate that a node has kept while a person replaced it in SSM.
+        // The recorded dates can be wrong: a node keeps its old certificate after somebody replaces it in SSM manually.
         if (names is [] && await IsRefusedAsExpiredAsync(cluster, cancellation))
             names = [.. lives.Slots.Select(slot => slot.Slot)];
 
@@ -95,7 +95,7 @@ internal sealed record RenewCertificatesCommand : Command
         }
         catch (ElasticsearchException)
         {
-            // A node that refuses the login has a certificate that was accepted.
+            // If the node rejected the login, the TLS handshake succeeded, so its certificate is valid.
             return false;
         }
     }
@@ -115,12 +115,12 @@ internal sealed record RenewCertificatesCommand : Command
     private static StageOutcome WithNewCas(StageOutcome outcome, ProvisionedCluster cluster)
     {
         outcome = outcome.Warn("restart the applications, so that they read ca-certificate again");
-        return cluster.Kibana is null ? outcome : outcome.Advising($"{Advice.Deploy} restarts Kibana with it");
+        return cluster.Kibana is null ? outcome : outcome.Advising($"to restart Kibana with the new CA, run {Advice.Deploy}");
     }
 
     private StageOutcome NothingExpired(CertificateLives lives)
     {
         var outcome = StageOutcome.Unchanged(Name, $"nothing has expired; {LastUntil(lives.NodesEnd)}");
-        return outcome.Advising($"{Advice.Deploy} renews them without an outage, from {Ending.Day(lives.NodesDueFrom)} on");
+        return outcome.Advising($"on or after {Ending.Day(lives.NodesDueFrom)}, renew them without an outage with {Advice.Deploy}");
     }
 }

@@ -2,7 +2,7 @@ using Quorum.Foundation;
 
 namespace Quorum.Certificates;
 
-/// <summary>What a deployment has done about the certificates that were due.</summary>
+/// <summary>The certificate renewals that a deployment has performed.</summary>
 internal sealed record Renewed(IReadOnlyList<string> Done)
 {
     public static Renewed Nothing { get; } = new([]);
@@ -13,8 +13,8 @@ internal sealed record Renewed(IReadOnlyList<string> Done)
     {
         if (LacksCaKey)
             return outcome
-                .Warn("the certificates are due, but nothing can sign them: the CA's key is not in SSM")
-                .Advising($"{Advice.RotateSecrets} makes a new CA and new certificates");
+                .Warn("the certificates are due for renewal, but cannot be signed: the CA's key is not in SSM")
+                .Advising($"create a new CA and new certificates with {Advice.RotateSecrets}");
 
         if (Done is []) return outcome;
 

@@ -4,14 +4,14 @@ using Quorum.Secrets;
 namespace Quorum.Certificates;
 
 /// <summary>
-/// The text of <see cref="SecretNames.TrustedCas"/>. Clients trust all of it. Among themselves nodes trust only what
-/// stands above the divider: otherwise any certificate of the team's CA would let a machine join the cluster.
+/// The content of <see cref="SecretNames.TrustedCas"/>. Clients trust all CAs in it. For transport connections, nodes trust only the CAs
+/// above the divider line. Otherwise any certificate from the team's CA would let a machine join the cluster.
 /// </summary>
 /// <param name="Cluster">The cluster's own CAs, PEM.</param>
 /// <param name="Https">The CAs of the team's HTTPS certificates, PEM; may be empty.</param>
 internal sealed record TrustBundle(string Cluster, string Https)
 {
-    /// <summary>The container's entry point cuts the text at this line. Readers of PEM skip it.</summary>
+    /// <summary>The container's entry point splits the bundle at this line. PEM parsers ignore the line.</summary>
     private const string Divider = "# HTTPS only\n";
 
     public static TrustBundle Parse(string? text) =>
@@ -19,7 +19,7 @@ internal sealed record TrustBundle(string Cluster, string Https)
 
     public TrustBundle WithCluster(string pem) => this with { Cluster = With(Cluster, pem) };
 
-    /// <summary>Puts a CA of the cluster in the place of its former copy.</summary>
+    /// <summary>Replaces a cluster CA's certificate with a newer certificate that has the same subject.</summary>
     public TrustBundle WithNewCopy(string pem)
     {
         using var copy = X509Certificate2.CreateFromPem(pem);

@@ -6,24 +6,26 @@ using Quorum.Infra.Components;
 namespace Quorum.Clients.Access;
 
 /// <summary>
-/// One run of the bastion's script. It prints a head line and the first piece of its packed answer. The rest stays on
-/// the bastion for half an hour, so that a piece whose answer was lost can be read again.
+/// One run of the script on the bastion. The script prints a header line and the first chunk of the compressed response. The rest stays on
+/// the bastion for half an hour, so a lost chunk can be read again.
 /// </summary>
-/// <param name="Id">Each try has a new id, so that a late answer is not taken for the answer to the next try.</param>
-/// <param name="Piece">Makes the call that reads the piece that begins at a given character.</param>
+/// <param name="Id">A new ID for each attempt, so that a late response is not mistaken for the response to a retry.</param>
+/// <param name="Piece">Creates the call that reads the chunk at a given character offset.</param>
 internal sealed record BastionCall(
     string Id, string What, TimeSpan Limit, DocumentCall First, Func<int, DocumentCall> Piece)
 {
     private const int CommentCharacters = 100;
 
-    /// <summary>This exceeds the script's connection timeout, so that a node that is gone is not asked twice.</summary>
+    /// <summary>
+    /// Longer than the script's connection timeout, so that a request to an unreachable node fails instead of being resent.
+    /// </summary>
     private const int PatienceSeconds = 6;
 
     public string Comment => string.Concat($"quorum {Id} {What}".Take(CommentCharacters));
 
     public static string NewId() => Guid.NewGuid().ToString("N");
 
-    /// <param name="requests">Several plain requests, or one of any kind.</param>
+    /// <param name="requests">Either several ordinary requests, or a single request of any kind.</param>
     public static BastionCall Of(IReadOnlyList<BastionRequest> requests, SsmAccessOptions options)
     {
         var id = NewId();
@@ -37,7 +39,7 @@ internal sealed record BastionCall(
             (string, string)[] values =
                 [("do", action), ("id", id), ("user", options.User ?? ""), ("body", packed), ("from", $"{from}")];
 
-            // The document has the same script, with the password's parameter and the cluster's names fixed.
+            // The SSM document contains the same script, with the password parameter and the cluster's names built in.
             if (options.Document is { } document) return DocumentCall.Of(document, values);
 
             (string, string)[] fixedInDocument =

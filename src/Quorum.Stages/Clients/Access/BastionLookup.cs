@@ -50,7 +50,7 @@ internal sealed class BastionLookup(IAmazonEC2 ec2, IAmazonSimpleSystemsManageme
     public async Task<string> FindBastionAsync(CancellationToken cancellation) => await FindWayAsync(cancellation) is { Slot: "" } bastion
         ? bastion.InstanceId
         : throw new HttpRequestException(
-            HttpRequestError.ConnectionError, "not sent: the bastion is down, and a slot cannot use its own load balancer");
+            HttpRequestError.ConnectionError, "request not sent: the bastion is down, and a slot cannot relay to its own load balancer");
 
     private async Task<WayIn> FindWayAsync(CancellationToken cancellation)
     {
@@ -65,7 +65,7 @@ internal sealed class BastionLookup(IAmazonEC2 ec2, IAmazonSimpleSystemsManageme
         catch (AmazonServiceException e)
         {
             throw new HttpRequestException(
-                HttpRequestError.ConnectionError, $"AWS did not say which instance is the bastion: {e.ErrorCode}: {e.Message}", e);
+                HttpRequestError.ConnectionError, $"the bastion's instance could not be looked up in AWS: {e.ErrorCode}: {e.Message}", e);
         }
         finally
         {
@@ -89,7 +89,7 @@ internal sealed class BastionLookup(IAmazonEC2 ec2, IAmazonSimpleSystemsManageme
         // It may be a slot that answered before the bastion did.
         _last = null;
         if (await AnswersAsync()) return;
-        progress.Report(new("bastion", $"waiting for its agent, at most {FirstWithin.TotalMinutes:0} minutes"));
+        progress.Report(new("bastion", $"waiting for its SSM agent, at most {FirstWithin.TotalMinutes:0} minutes"));
         if (!await new Wait("the bastion's agent", FirstWithin, Pause, clock).UntilAsync(AnswersAsync, cancellation))
             throw await LateAsync(cancellation);
 
@@ -103,8 +103,8 @@ internal sealed class BastionLookup(IAmazonEC2 ec2, IAmazonSimpleSystemsManageme
         var why = missing is null ? "" : $": {missing.Why}";
         var cure = missing?.WayOut ?? $"see the activity of the Auto Scaling group {group} in the AWS console";
         return new(
-            $"The bastion has not answered to Systems Manager for {FirstWithin.TotalMinutes:0} minutes{why}.",
-            $"{cure}, then {Advice.Deploy}");
+            $"The bastion did not connect to Systems Manager within {FirstWithin.TotalMinutes:0} minutes{why}.",
+            $"{cure}, then run {Advice.Deploy}");
     }
 
     /// <returns>The best first: the bastion, and when it does not answer the slots too.</returns>
@@ -150,6 +150,7 @@ internal sealed class BastionLookup(IAmazonEC2 ec2, IAmazonSimpleSystemsManageme
     }
 
     private static HttpRequestException Gone(string clusterName) => new(HttpRequestError.ConnectionError,
-        $"neither the bastion of {clusterName} nor a slot answers to Systems Manager: ClusterAccess = ssm needs one (infra option "
-            + $"bastion=true, {Advice.ProvisionInfra}), or ClusterAccess = direct from inside the VPC");
+        $"neither the bastion of {clusterName} nor a slot is connected to Systems Manager, which ClusterAccess = ssm requires: "
+            + $"set \"bastion\": true in InfraOptions, then run {Advice.ProvisionInfra}; "
+            + $"or use ClusterAccess = direct from inside the VPC");
 }

@@ -6,7 +6,7 @@ using Quorum.Elasticsearch;
 
 namespace Quorum.Clients.Access;
 
-/// <summary>One request on its way through the bastion.</summary>
+/// <summary>An HTTP request that is sent through the bastion.</summary>
 /// <param name="Type">The content type, which is empty when there is no body.</param>
 /// <param name="Body">The body, packed by <see cref="CurlScript"/>.</param>
 internal sealed record BastionRequest(HttpMethod Method, Uri Url, string Type, string Body)
@@ -14,13 +14,13 @@ internal sealed record BastionRequest(HttpMethod Method, Uri Url, string Type, s
     /// <summary>The call that Quorum itself makes. It is null for a person's request.</summary>
     public ElasticsearchCall? Call { get; private init; }
 
-    /// <summary>The parameter whose value the bastion puts into the body.</summary>
+    /// <summary>The SSM parameter whose value the bastion inserts into the request body.</summary>
     public string? Secret { get; private init; }
 
-    /// <summary>The bastion must ask for the API of version 8, as <see cref="AcceptHeader"/> explains.</summary>
+    /// <summary>Whether the bastion must request compatibility with the version 8 API. See <see cref="AcceptHeader"/>.</summary>
     public bool AsksForVersion8 { get; private init; }
 
-    /// <summary>The request kept others waiting, so it shares a command only with slow reads of its node.</summary>
+    /// <summary>True if this request delayed its batch. It is then batched only with other slow reads to the same node.</summary>
     public bool WasLate { get; init; }
 
     public BastionJob? Job => Call?.Job;
@@ -35,7 +35,7 @@ internal sealed record BastionRequest(HttpMethod Method, Uri Url, string Type, s
 
     private bool NeedsOwnCommand => Job is not null || Secret is not null;
 
-    /// <summary>Tells whether the request creates an API key. The answer would hold the key's secret.</summary>
+    /// <summary>True if the request creates an API key, in which case the response would contain the key's secret.</summary>
     public bool MakesAnApiKey
     {
         get
@@ -63,8 +63,8 @@ internal sealed record BastionRequest(HttpMethod Method, Uri Url, string Type, s
         if (body.Length > CurlScript.MaxBodyCharacters)
             throw new HttpRequestException(
                 HttpRequestError.ConfigurationLimitExceeded,
-                $"the request's body is {body.Length} characters when packed; "
-                    + $"SSM takes {CurlScript.MaxBodyCharacters}: send fewer documents at a time");
+                $"the request's body is {body.Length} characters after compression, "
+                    + $"but the limit through SSM is {CurlScript.MaxBodyCharacters}: send fewer documents at a time");
 
         var call = request.Options.TryGetValue(CommandWay.Call, out var ownCall) ? ownCall : null;
         var secret = request.Options.TryGetValue(SecretInBody.Key, out var inBody) ? inBody.Parameter : null;
@@ -97,14 +97,15 @@ internal sealed record BastionRequest(HttpMethod Method, Uri Url, string Type, s
     };
 }
 
-/// <summary>What the script says about one request.</summary>
-/// <param name="Length">The size of the body in bytes. The body follows the list of all answers.</param>
-/// <param name="Failure">The kind of failure, or null when the node has answered.</param>
+/// <summary>The result that the bastion's script reports for one request.</summary>
+/// <param name="Length">The size of the body in bytes. In the script's output, the bodies follow the list of results.</param>
+/// <param name="Failure">The kind of failure, or null if the node responded.</param>
 internal sealed record BastionAnswer(
     int Length, int Status = 0, string Type = "", string? Failure = null, string? Why = null)
 {
     /// <summary>
-    /// Stands for the answer to a request that is not sent. It has the shape of an error, so every client shows it.
+    /// The response to an API key request that Quorum refuses to send. It is formatted as an Elasticsearch error, so that every client
+    /// displays it.
     /// </summary>
     public static BastionAnswer KeyRefused { get; } = new(Length: 0, (int)HttpStatusCode.BadRequest, "application/json")
     {
@@ -118,10 +119,10 @@ internal sealed record BastionAnswer(
 
     public bool IsLate => Failure == "late";
 
-    /// <summary>On Linux, only the resolver's error numbers are negative.</summary>
+    /// <summary>True if the DNS lookup failed. On Linux, only resolver errors have negative error numbers.</summary>
     private bool IsUnresolved => Why?.StartsWith("[Errno -", StringComparison.Ordinal) == true;
 
-    /// <exception cref="HttpRequestException">The node has not answered.</exception>
+    /// <exception cref="HttpRequestException">The node did not respond.</exception>
     public HttpResponseMessage ToResponse(HttpRequestMessage request)
     {
         if (IsUnresolved) throw UnresolvedNames.Failure(request.RequestUri!, "on the bastion");
@@ -129,7 +130,7 @@ internal sealed record BastionAnswer(
         {
             var isUnreachable = Failure == ElasticsearchException.TypeUnreachable;
             var error = isUnreachable ? HttpRequestError.ConnectionError : HttpRequestError.ResponseEnded;
-            throw new HttpRequestException(error, $"from the bastion: {Why}");
+            throw new HttpRequestException(error, $"the bastion reports: {Why}");
         }
 
         var content = new ReadOnlyMemoryContent(Body);

@@ -3,11 +3,11 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Quorum.Clients.Access;
 
-/// <summary>Judges a node's certificate, and says why it is refused. The system's CAs are not trusted.</summary>
+/// <summary>Validates a node's certificate, and explains why it is rejected. The system's CAs are not trusted.</summary>
 internal static class CertificateCheck
 {
-    /// <param name="intermediates">What the node has sent beside its own certificate.</param>
-    /// <param name="now">Null for the system's time.</param>
+    /// <param name="intermediates">The additional certificates that the node sent.</param>
+    /// <param name="now">The time to validate for, or null to use the system time.</param>
     /// <returns>Null when the certificate is accepted.</returns>
     public static string? WhyRefused(
         X509Certificate2 own,
@@ -23,7 +23,7 @@ internal static class CertificateCheck
         chain.ChainPolicy.RevocationMode = X509RevocationMode.NoCheck;
         if (now is { } given) chain.ChainPolicy.VerificationTime = given.LocalDateTime;
 
-        if (chain.Build(own)) return hasTheName ? null : "TLS: the node's certificate is for other names";
+        if (chain.Build(own)) return hasTheName ? null : "TLS: the node's certificate does not match the host name";
 
         var untimely = chain.ChainElements
             .FirstOrDefault(element => Has(element.ChainElementStatus, X509ChainStatusFlags.NotTimeValid));
@@ -37,11 +37,13 @@ internal static class CertificateCheck
 
         var reasons = chain.ChainStatus.Select(each => each.StatusInformation.Trim());
         return Has(chain.ChainStatus, X509ChainStatusFlags.PartialChain | X509ChainStatusFlags.UntrustedRoot)
-            ? $"TLS: the node's certificate is from a CA that ca-certificate lacks ({own.Issuer})"
+            ? $"TLS: the node's certificate is from a CA that is not in the ca-certificate parameter ({own.Issuer})"
             : $"TLS: the node's certificate is refused: {string.Join("; ", reasons)}";
     }
 
-    /// <summary>Recognises an expired certificate in these words, and in those of Python and curl on the bastion.</summary>
+    /// <summary>
+    /// Returns true if an error reports an expired certificate. The error may come from this class, or from Python or curl on the bastion.
+    /// </summary>
     public static bool SaysExpired(string why) =>
         why.Contains("certificate has expired", StringComparison.Ordinal)
         || (why.Contains("TLS: ", StringComparison.Ordinal) && why.Contains(" expired on ", StringComparison.Ordinal));

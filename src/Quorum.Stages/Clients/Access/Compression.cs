@@ -3,7 +3,9 @@ using Quorum.Clients.Elasticsearch;
 
 namespace Quorum.Clients.Access;
 
-/// <summary>Compresses Quorum's own large requests, and asks for compressed answers. A tunnel carries about a megabyte a second.</summary>
+/// <summary>
+/// Compresses Quorum's large requests and accepts compressed responses, because a tunnel carries only about a megabyte per second.
+/// </summary>
 internal sealed class Compression : DelegatingHandler
 {
     private const string Gzip = "gzip";
@@ -11,7 +13,7 @@ internal sealed class Compression : DelegatingHandler
 
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
-        // What a person sends with Curl goes as it was typed.
+        // Requests that a user sends with the Curl target pass through unchanged.
         if (!request.Options.TryGetValue(CommandWay.Call, out var call)) return await base.SendAsync(request, cancellationToken);
 
         if (request.Headers.AcceptEncoding.Count == 0) request.Headers.AcceptEncoding.Add(new(Gzip));

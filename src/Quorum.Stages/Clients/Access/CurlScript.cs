@@ -4,11 +4,14 @@ using Quorum.Access;
 namespace Quorum.Clients.Access;
 
 /// <summary>
-/// One request for the smoke document of an earlier release, which runs curl once. Only an administrator can update that document.
+/// Sends one request through an earlier release's SSM smoke document, which runs curl once. That document is still supported because only
+/// an administrator can update it.
 /// </summary>
 internal static class CurlScript
 {
-    /// <summary>Of a packed body, and of all bodies in one command. SSM takes 97 KB with the script and the document.</summary>
+    /// <summary>
+    /// The limit for one compressed body, and for all bodies in one command. SSM accepts 97 KB including the script and the document.
+    /// </summary>
     internal const int MaxBodyCharacters = 48 * 1024;
 
     internal static BastionCall Call(BastionRequest request, SsmAccessOptions options)
@@ -24,13 +27,13 @@ internal static class CurlScript
             options.Document!, [.. values, ("id", id), ("user", options.User ?? ""), ("node", request.Url.Host.Split('.')[0])]);
     }
 
-    /// <returns>Null when curl got an answer.</returns>
+    /// <returns>Null if curl received a response.</returns>
     internal static HttpRequestException? Failure(CurlOutput output) => output.CurlExit == 0 ? null : new(
         // With these exit codes curl sent no request; with any other it may have.
         output.CurlExit is 6 or 7 or 35 or 51 or 58 or 60 or 77 ? HttpRequestError.ConnectionError : HttpRequestError.ResponseEnded,
-        $"curl on the bastion ended with {output.CurlExit}: {output.Error}");
+        $"curl on the bastion exited with code {output.CurlExit}: {output.Error}");
 
-    /// <summary>Gzip, then base64.</summary>
+    /// <summary>Compresses the body with gzip and encodes it as base64.</summary>
     internal static string Pack(byte[] body)
     {
         using var packed = new MemoryStream();
@@ -39,10 +42,10 @@ internal static class CurlScript
     }
 }
 
-/// <summary>What the script printed.</summary>
+/// <summary>The parsed output of the bastion's script.</summary>
 internal sealed record CurlOutput(int CurlExit, int TotalCharacters, int Status, string ContentType, string Piece, string Error)
 {
-    /// <exception cref="HttpRequestException">It is not the output of this request.</exception>
+    /// <exception cref="HttpRequestException">The output does not belong to this request.</exception>
     internal static CurlOutput Parse(string output, string id)
     {
         var end = output.IndexOf('\n', StringComparison.Ordinal);
@@ -55,9 +58,9 @@ internal sealed record CurlOutput(int CurlExit, int TotalCharacters, int Status,
             || !int.TryParse(head[4], out var status))
             throw new HttpRequestException(
                 HttpRequestError.ResponseEnded,
-                "the bastion's output is not that of the request: it was cut, or a tool is missing there");
+                "the bastion returned unexpected output: the output was truncated, or a tool is missing on the bastion");
         var rest = output[(end + 1)..];
-        // SSM appends a note when it cuts an output: that is not data.
+        // Ignore the note that SSM appends when it truncates the output.
         return exit != 0
             ? new(exit, 0, status, "", "", rest.Trim())
             : new(

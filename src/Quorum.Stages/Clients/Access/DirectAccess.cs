@@ -68,7 +68,7 @@ public static class DirectAccess
         static StageException Bad(Exception? e) =>
             new(
                 "The cluster's CA is not a PEM certificate.",
-                $"delete the SSM parameter /quorum/<cluster>/ca-certificate, then {Advice.ProvisionInfra} writes it again",
+                $"delete the SSM parameter /quorum/<cluster>/ca-certificate, then create it again with {Advice.ProvisionInfra}",
                 e);
     }
 

@@ -9,8 +9,8 @@ using Quorum.Settings;
 namespace Quorum.Clients.Access;
 
 /// <summary>
-/// Connects to the private addresses of the embedded AWS. This machine may lack them, or another program may have their
-/// port, so they are never dialled directly.
+/// Connects to the private addresses of the embedded AWS through a proxy. A direct connection is never used, because this machine may not
+/// have those addresses, or another program may be using the port.
 /// </summary>
 internal sealed class EmbeddedNetwork(QuorumSettings settings)
 {
@@ -19,13 +19,13 @@ internal sealed class EmbeddedNetwork(QuorumSettings settings)
     private const byte Granted = 90;
     private const int ReplyBytes = 8;
 
-    /// <returns>Null on AWS.</returns>
+    /// <returns>Null when running against real AWS.</returns>
     public static EmbeddedNetwork? Of(QuorumSettings settings) =>
         settings.Cloud == CloudKind.Local ? new(settings) : null;
 
     /// <summary>
-    /// Connects through the embedded AWS's SOCKS proxy. The SOCKS client of .NET would report a node that refuses as a
-    /// failed proxy, and callers would not know that they may try the next node.
+    /// Connects through the embedded AWS's SOCKS proxy. .NET's own SOCKS client is not used, because it reports a refused connection as a
+    /// proxy failure, so callers would not know to try the next node.
     /// </summary>
     public ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken cancellation) =>
         ConnectAsync(context.DnsEndPoint.Host, context.DnsEndPoint.Port, cancellation);
@@ -57,7 +57,7 @@ internal sealed class EmbeddedNetwork(QuorumSettings settings)
     }
 
     /// <summary>
-    /// Returns the address to print: the given one if it answers on this machine, and otherwise a port on 127.0.0.1.
+    /// Returns the address to show the user: the given address if this machine can reach it, and otherwise a port on 127.0.0.1.
     /// </summary>
     /// <exception cref="StageException">The embedded AWS cannot open a port.</exception>
     public static async Task<Uri> PublishAsync(QuorumSettings settings, Uri address, CancellationToken cancellation)

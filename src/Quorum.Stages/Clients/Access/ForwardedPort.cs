@@ -4,16 +4,14 @@ using Quorum.Access;
 
 namespace Quorum.Clients.Access;
 
-/// <summary>
-/// A port on 127.0.0.1 that stays open while the tunnels behind it come and go. The client's TLS passes through it.
-/// </summary>
+/// <summary>A port on 127.0.0.1 that stays open even when the tunnels behind it are reopened. TLS passes through unchanged.</summary>
 internal sealed class ForwardedPort : IDisposable
 {
     private readonly TcpListener _listener;
     private readonly Func<CancellationToken, ValueTask<Stream>> _connect;
     private readonly Action<string> _say;
 
-    /// <param name="say">Is told why a connection failed, because its client only sees it end.</param>
+    /// <param name="say">Called with the reason when a connection fails, because the client only sees the connection close.</param>
     /// <exception cref="Foundation.StageException">The port is taken.</exception>
     public ForwardedPort(int port, Func<CancellationToken, ValueTask<Stream>> connect, Action<string> say)
     {

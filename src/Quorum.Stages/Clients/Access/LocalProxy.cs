@@ -53,7 +53,7 @@ public sealed class LocalProxy(HttpMessageInvoker http, IReadOnlyList<Uri> nodes
 
     internal static StageException Taken(int port, Exception error) => new(
         $"The port {port} on 127.0.0.1 cannot be opened: {error.Message}",
-        $"{Advice.Again.With("--connect-port", "N")} with a free one",
+        $"choose a free port: {Advice.Again.With("--connect-port", "N")}",
         error);
 
     /// <summary>Forwards requests until cancelled, which also ends the requests under way.</summary>
@@ -88,7 +88,7 @@ public sealed class LocalProxy(HttpMessageInvoker http, IReadOnlyList<Uri> nodes
                     System.Text.Encoding.UTF8.GetBytes(context.Request.Headers[TokenHeader] ?? ""),
                     System.Text.Encoding.UTF8.GetBytes(Token)))
             {
-                await AnswerAsync(context, HttpStatusCode.Unauthorized, $"the header {TokenHeader} is missing or not this session's");
+                await AnswerAsync(context, HttpStatusCode.Unauthorized, $"the header {TokenHeader} is missing or has the wrong token");
                 return;
             }
             using var body = new MemoryStream();

@@ -2,20 +2,20 @@ using Quorum.Foundation;
 
 namespace Quorum.Clients.Access;
 
-/// <summary>Gathers the requests that wait at the same time, so that they share a command.</summary>
-/// <param name="send">Returns an answer for each request, in their order.</param>
+/// <summary>Batches concurrent requests into one SSM command.</summary>
+/// <param name="send">Sends a batch and returns one response for each request, in the same order.</param>
 internal sealed class RequestQueue(
     Func<IReadOnlyList<BastionRequest>, CancellationToken, Task<IReadOnlyList<BastionAnswer>>> send,
     int concurrency,
     IClock clock)
 {
     /// <summary>
-    /// A command is sent when no request has come for this long. In a new process, .NET compiles code for some tens of milliseconds
-    /// between requests that belong together.
+    /// A batch is sent once no request has arrived for this long. The delay allows for JIT compilation, which can separate related requests
+    /// by tens of milliseconds in a new process.
     /// </summary>
     internal static readonly TimeSpan Quiet = TimeSpan.FromMilliseconds(41);
 
-    /// <summary>Each request of a command takes a thread and a connection on the bastion, which is small.</summary>
+    /// <summary>Limits the batch size, because each request uses a thread and a connection on the small bastion instance.</summary>
     private const int MostRequests = 48;
 
     private const int MostPauses = 10;
@@ -24,10 +24,10 @@ internal sealed class RequestQueue(
     private readonly List<Waiting> _waiting = [];
     private bool _isGathering;
 
-    /// <summary>Gives each request its own command, for a bastion that takes one request at a time.</summary>
+    /// <summary>Whether each request gets its own SSM command, for a bastion that accepts only one request at a time.</summary>
     public bool SendsSingly { get; set; }
 
-    /// <summary>A request that is cancelled before its command goes is never sent.</summary>
+    /// <summary>Queues a request and returns its response. A request that is cancelled while it is queued is never sent.</summary>
     public async Task<BastionAnswer> AskAsync(BastionRequest request, CancellationToken cancellation)
     {
         var waiting = new Waiting(request, new(TaskCreationOptions.RunContinuationsAsynchronously));

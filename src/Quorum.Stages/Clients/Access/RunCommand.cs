@@ -7,19 +7,19 @@ using Quorum.Foundation;
 
 namespace Quorum.Clients.Access;
 
-/// <param name="Exit">Of the script.</param>
+/// <param name="Exit">The script's exit code.</param>
 internal sealed record CommandOutput(int Exit, string Output, string Error);
 
 /// <param name="Document">Name of the SSM document that is run.</param>
 internal sealed record DocumentCall(string Document, Dictionary<string, List<string>> Parameters)
 {
-    /// <summary>Empty values are left to the document's defaults.</summary>
+    /// <summary>Creates a call. Empty values are omitted, so that the document's defaults apply.</summary>
     public static DocumentCall Of(string document, IEnumerable<(string Name, string Value)> values) =>
         new(document, values.Where(each => each.Value.Length > 0).ToDictionary(each => each.Name, each => new List<string> { each.Value }));
 }
 
 /// <summary>Runs a shell script on one instance through SSM and waits for its output.</summary>
-/// <param name="silent">Told of an instance that a command did not reach, so that another is taken next.</param>
+/// <param name="silent">Called when a command does not reach an instance, so that the next command uses another instance.</param>
 internal sealed class RunCommand(
     IAmazonSimpleSystemsManagement ssm, Func<CancellationToken, Task<string>> instance, Action<string> silent, IClock clock)
 {
@@ -32,7 +32,7 @@ internal sealed class RunCommand(
     /// <exception cref="HttpRequestException">
     /// ConnectionError when the script cannot have run, with status 429 when AWS throttles; ResponseEnded when it may have run.
     /// </exception>
-    /// <exception cref="StageException">AWS refuses, and will do so for every node.</exception>
+    /// <exception cref="StageException">AWS refused the command, so trying another node would not help.</exception>
     internal async Task<CommandOutput> RunAsync(DocumentCall call, string comment, TimeSpan timeout, CancellationToken cancellation)
     {
         var (instanceId, commandId) = await StartAsync(call, comment, cancellation);
@@ -49,14 +49,14 @@ internal sealed class RunCommand(
             }
             catch (AmazonServiceException e)
             {
-                if (!AwsFailures.IsTransient(e)) throw Refused($"to tell the result of command {commandId}, which may have run", e);
+                if (!AwsFailures.IsTransient(e)) throw Refused($"to return the result of command {commandId}, which may have run", e);
                 isThrottled = IsThrottling(e);
             }
         }
-        if (isThrottled) throw new HttpRequestException(HttpRequestError.ResponseEnded, Throttled($"reading command {commandId}"));
+        if (isThrottled) throw new HttpRequestException(HttpRequestError.ResponseEnded, Throttled($"polls of command {commandId}"));
         silent(instanceId);
         throw new HttpRequestException(
-            HttpRequestError.ResponseEnded, $"command {commandId} on {instanceId} did not end within {timeout.TotalSeconds:0} s");
+            HttpRequestError.ResponseEnded, $"SSM command {commandId} on {instanceId} did not finish within {timeout.TotalSeconds:0} s");
     }
 
     // A throttled command was not accepted, so it may be sent again.
@@ -72,7 +72,7 @@ internal sealed class RunCommand(
             catch (Exception e) when ((e as AmazonServiceException ?? e.InnerException) is AmazonServiceException said)
             {
                 if (!AwsFailures.IsTransient(said))
-                    throw Refused(e == said ? $"the command ({call.Document})" : "to say which instance is the bastion", said);
+                    throw Refused(e == said ? $"the command ({call.Document})" : "the lookup of the bastion's instance", said);
                 if (!IsThrottling(said)) throw NotSent(e.Message);
                 if (tries == ThrottledTries)
                     throw new HttpRequestException(
@@ -90,8 +90,9 @@ internal sealed class RunCommand(
     private static StageException Refused(string what, AmazonServiceException e) => new(
         $"Systems Manager refused {what}: {e.ErrorCode}: {e.Message}",
         e is InvalidDocumentException or InvalidParametersException
-            ? $"an administrator creates or updates the cluster's documents with {Advice.ProvisionInfra}"
-            : $"log in with a role that has the rights of {Advice.Docs("ssm-access")}; an administrator updates the cluster's roles with "
+            ? $"ask an administrator to create or update the cluster's SSM documents with {Advice.ProvisionInfra}"
+            : $"log in with a role that has the permissions listed by {Advice.Docs("ssm-access")}; "
+                + "an administrator can update the cluster's roles with "
                 + Advice.ProvisionInfra,
         e);
 
@@ -120,11 +121,11 @@ internal sealed class RunCommand(
             or AmazonServiceException { StatusCode: < HttpStatusCode.BadRequest or >= HttpStatusCode.InternalServerError })
         {
             // SendCommand has no client token, so it is unknown whether SSM accepted the command.
-            throw new HttpRequestException(HttpRequestError.ResponseEnded, $"no answer to SendCommand: {e.Message}");
+            throw new HttpRequestException(HttpRequestError.ResponseEnded, $"SSM did not respond to SendCommand: {e.Message}");
         }
     }
 
-    // Without the SDK's exception: callers show the innermost message, and the SDK's innermost one names only a type.
+    // The SDK's exception is not attached, because callers show the innermost message, which would then contain only a type name.
     private static HttpRequestException NotSent(string why) => new(HttpRequestError.ConnectionError, why);
 
     private HttpRequestException NotReached(string instanceId, string why)
@@ -133,13 +134,17 @@ internal sealed class RunCommand(
         return NotSent(why);
     }
 
-    /// <summary>The smallest value that SSM accepts. An agent that gets the command later does not run it.</summary>
+    /// <summary>
+    /// The shortest delivery timeout that SSM accepts. An agent that receives the command after it does not run the command.
+    /// </summary>
     private const int LeastDeliverySeconds = 30;
 
-    /// <summary>SSM itself says so only when the command's time to run has passed as well.</summary>
+    /// <summary>
+    /// When a pending command counts as undelivered. SSM itself reports that only after the execution timeout has also passed.
+    /// </summary>
     private static readonly TimeSpan NotDelivered = TimeSpan.FromSeconds(LeastDeliverySeconds + 5);
 
-    /// <returns>Null while it runs.</returns>
+    /// <returns>The command's output, or null while the command is still running.</returns>
     private async Task<CommandOutput?> LookAsync(
         string instanceId, string commandId, DateTimeOffset sent, CancellationToken cancellation)
     {
@@ -156,7 +161,7 @@ internal sealed class RunCommand(
                 "DeliveryTimedOut" or "Undeliverable" or "Terminated" or "InvalidPlatform" or "AccessDenied" =>
                     throw NotReached(instanceId, $"the command did not reach the bastion {instanceId}: {seen.StatusDetails}"),
                 _ => throw new HttpRequestException(
-                    HttpRequestError.ResponseEnded, $"command {commandId} on {instanceId} ended as {seen.StatusDetails}"),
+                    HttpRequestError.ResponseEnded, $"SSM command {commandId} on {instanceId} finished with status {seen.StatusDetails}"),
             };
         }
         catch (InvocationDoesNotExistException)
@@ -166,8 +171,8 @@ internal sealed class RunCommand(
         }
         catch (Exception e) when (e is IOException or HttpRequestException { InnerException: not null })
         {
-            // The command was sent. A failed connection must not make the caller think that it may send it again.
-            throw new HttpRequestException(HttpRequestError.ResponseEnded, $"no word of command {commandId}: {e.Message}", e);
+            // The command was already sent. Do not report a connection error, because the caller would then send it again.
+            throw new HttpRequestException(HttpRequestError.ResponseEnded, $"could not poll SSM command {commandId}: {e.Message}", e);
         }
     }
 }

@@ -1,7 +1,8 @@
 namespace Quorum.Clients.Access;
 
 /// <summary>
-/// .NET sends a request without a body again when its connection ends before the answer. An empty body stops that.
+/// Adds an empty body to write requests that have none. .NET would otherwise resend such a request when the connection closes before the
+/// response.
 /// </summary>
 internal sealed class SendsWritesOnce : DelegatingHandler
 {

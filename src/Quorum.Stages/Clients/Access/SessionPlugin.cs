@@ -8,16 +8,16 @@ using Quorum.Settings;
 namespace Quorum.Clients.Access;
 
 /// <summary>The session-manager-plugin of this machine.</summary>
-/// <param name="Endpoint">Of Systems Manager. The plugin calls it by itself, to resume a session whose connection broke.</param>
-/// <param name="LocalKeyFile">Null on AWS.</param>
+/// <param name="Endpoint">The Systems Manager endpoint, which the plugin calls to resume a session after a broken connection.</param>
+/// <param name="LocalKeyFile">The credentials file of the embedded AWS, or null on real AWS.</param>
 internal sealed record SessionPlugin(string File, string Region, string Endpoint, string? LocalKeyFile = null)
 {
     public const string Name = "session-manager-plugin";
 
-    /// <summary>As the value of the setting: no tunnel is wanted.</summary>
+    /// <summary>The setting value that disables tunnels.</summary>
     public const string None = "none";
 
-    /// <summary>The plugin's first argument names this variable, as with the AWS CLI.</summary>
+    /// <summary>The environment variable with the session token. Its name is the plugin's first argument, as with the AWS CLI.</summary>
     private const string TokenVariable = "AWS_SSM_START_SESSION_RESPONSE";
 
     /// <summary>
@@ -26,10 +26,10 @@ internal sealed record SessionPlugin(string File, string Region, string Endpoint
     /// </summary>
     internal static readonly Version LastWithTheTokenInItsArguments = new(1, 2, 497, 0);
 
-    /// <summary>AWS supports no older one. One that is older and can open a tunnel is used all the same.</summary>
+    /// <summary>The oldest plugin version that AWS supports. Quorum still uses an older version if it can open a tunnel.</summary>
     internal static readonly Version Supported = new(1, 2, 764, 0);
 
-    /// <returns>Null when it is not installed.</returns>
+    /// <returns>Null if the plugin is not installed.</returns>
     public static SessionPlugin? For(QuorumSettings settings)
     {
         var file = settings.SessionPlugin is { } named
@@ -41,7 +41,7 @@ internal sealed record SessionPlugin(string File, string Region, string Endpoint
             : new(file, settings.Region, settings.AwsEndpoint?.AbsoluteUri ?? $"https://ssm.{settings.Region}.amazonaws.com");
     }
 
-    /// <param name="path">The variable PATH.</param>
+    /// <param name="path">The value of the PATH environment variable.</param>
     internal static string? Find(string? path)
     {
         var name = OperatingSystem.IsWindows() ? Name + ".exe" : Name;
@@ -52,17 +52,17 @@ internal sealed record SessionPlugin(string File, string Region, string Endpoint
     }
 
     /// <summary>
-    /// Whoever has the token can use the session. So it goes into the plugin's environment, which only this user and the machine's
-    /// administrator can read.
+    /// Starts the plugin. Anyone with the token can use the session, so the token is passed in the plugin's environment, which only this
+    /// user and the machine's administrator can read.
     /// </summary>
-    /// <exception cref="NoTunnelException">It cannot be started.</exception>
+    /// <exception cref="NoTunnelException">The plugin cannot be started.</exception>
     public Process Start(string instance, StartSessionResponse session)
     {
         Redaction.Shared.Add(session.TokenValue);
         Redaction.Shared.Add(session.StreamUrl);
         string[] arguments = [TokenVariable, Region, "StartSession", "", JsonSerializer.Serialize(new { Target = instance }), Endpoint];
         var start = new ProcessStartInfo(File, arguments) { RedirectStandardOutput = true, RedirectStandardError = true };
-        // It needs AWS credentials and no other secret. The embedded AWS never gets real ones.
+        // Pass AWS credentials to the plugin, but no other secrets. Never pass real credentials when using the embedded AWS.
         var aws = start.Environment.Where(variable => variable.Key.StartsWith("AWS_", StringComparison.Ordinal)).ToList();
         SecretVariables.RemoveFrom(start.Environment);
         foreach (var (name, value) in aws)
@@ -81,7 +81,7 @@ internal sealed record SessionPlugin(string File, string Region, string Endpoint
         }
     }
 
-    /// <returns>Why it is not used; null when it can be.</returns>
+    /// <returns>The reason why the plugin cannot be used, or null if it can.</returns>
     internal async Task<string?> RefusalAsync(CancellationToken cancellation)
     {
         try
@@ -99,15 +99,17 @@ internal sealed record SessionPlugin(string File, string Region, string Endpoint
         }
     }
 
-    /// <summary>What to look at when it has not opened its port. The plugin itself seldom says why.</summary>
+    /// <summary>
+    /// Returns troubleshooting hints for a plugin that did not open its port. The plugin itself rarely reports the cause.
+    /// </summary>
     internal async Task<string> NeedsAsync(CancellationToken cancellation)
     {
-        var needs = $"the plugin needs the right ssmmessages:OpenDataChannel and a WebSocket to ssmmessages.{Region}.amazonaws.com, "
+        var needs = $"the plugin needs the permission ssmmessages:OpenDataChannel and a WebSocket to ssmmessages.{Region}.amazonaws.com, "
             + "which a proxy may block";
         try
         {
             var version = await VersionAsync(cancellation);
-            return version is null || version >= Supported ? needs : $"{needs}; AWS supports it from {Supported} on, and this is {version}";
+            return version is null || version >= Supported ? needs : $"{needs}; the plugin is {version}, AWS supports {Supported} or newer";
         }
         catch (Exception e) when (e is Win32Exception or IOException)
         {
@@ -115,7 +117,7 @@ internal sealed record SessionPlugin(string File, string Region, string Endpoint
         }
     }
 
-    /// <returns>Null when it prints none.</returns>
+    /// <returns>Null if the plugin prints no version.</returns>
     private async Task<Version?> VersionAsync(CancellationToken cancellation)
     {
         var start = new ProcessStartInfo(File, ["--version"]) { RedirectStandardOutput = true, RedirectStandardError = true };

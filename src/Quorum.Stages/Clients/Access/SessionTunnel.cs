@@ -13,7 +13,9 @@ internal sealed class NoTunnelException(string why) : IOException(why);
 /// <summary>One session: a port on 127.0.0.1 that AWS's session-manager-plugin forwards to one host.</summary>
 internal sealed partial class SessionTunnel
 {
-    /// <summary>A plugin that hears of its session's end exits by itself, and removes its temporary files.</summary>
+    /// <summary>
+    /// How long to let the plugin exit by itself after its session is terminated, so that it can remove its temporary files.
+    /// </summary>
     private static readonly TimeSpan ExitsWithin = TimeSpan.FromMilliseconds(500);
 
     private readonly TaskCompletionSource<int> _port = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -21,10 +23,10 @@ internal sealed partial class SessionTunnel
     private readonly Task _exited;
     private readonly Lazy<Task> _ended;
 
-    /// <summary>The open connections, and one more until <see cref="Retire"/>.</summary>
+    /// <summary>A reference count: the number of open connections, plus one until <see cref="Retire"/> is called.</summary>
     private int _users = 1;
 
-    /// <param name="terminate">Tells Session Manager that the session is over.</param>
+    /// <param name="terminate">Terminates the session in Session Manager.</param>
     public SessionTunnel(Process plugin, Func<Task> terminate)
     {
         (_plugin, ProcessId) = (plugin, plugin.Id);
@@ -34,7 +36,7 @@ internal sealed partial class SessionTunnel
 
     public int ProcessId { get; }
 
-    /// <summary>Ends when the port takes connections, or with a <see cref="NoTunnelException"/>.</summary>
+    /// <summary>Completes when the port accepts connections, or fails with a <see cref="NoTunnelException"/>.</summary>
     public Task Opened => _port.Task;
 
     public bool HasExited => _exited.IsCompleted;
@@ -42,8 +44,8 @@ internal sealed partial class SessionTunnel
     public bool HasEnded => _ended is { IsValueCreated: true, Value.IsCompleted: true };
 
     /// <summary>
-    /// The last connection got no byte. Its node may be down. But the bastion may also be gone, or the host may have a new address:
-    /// the agent looks it up once for a session.
+    /// True if the last connection received no data, so the tunnel may be broken. The node may be down, the bastion may be gone, or the
+    /// host may have a new IP address, which the SSM agent resolves only once per session.
     /// </summary>
     public bool IsDoubted { get; private set; }
 
@@ -85,7 +87,7 @@ internal sealed partial class SessionTunnel
         _plugin.Dispose();
     }
 
-    // It reads to the end: a plugin whose pipe is full would stall.
+    // Read all of the plugin's output, because the plugin would block on a full pipe.
     private async Task ListenAsync()
     {
         var errors = _plugin.StandardError.ReadToEndAsync();
@@ -99,13 +101,16 @@ internal sealed partial class SessionTunnel
         await _plugin.WaitForExitAsync();
         var said = (await errors).Trim() is { Length: > 0 } error ? error : last;
         _port.TrySetException(new NoTunnelException(
-            $"{SessionPlugin.Name} ended with {_plugin.ExitCode} before its port was open: {Redaction.Shared.Apply(said)}"));
+            $"{SessionPlugin.Name} exited with code {_plugin.ExitCode} before its port was open: {Redaction.Shared.Apply(said)}"));
     }
 
     [GeneratedRegex("^Port ([0-9]{1,5}) opened")]
     private static partial Regex PortLine { get; }
 
-    /// <summary>The plugin accepts every connection. Only the first byte of an answer shows that the host was reached.</summary>
+    /// <summary>
+    /// A connection through the tunnel. The plugin accepts every connection, so only the first byte of a response proves that the host was
+    /// reached.
+    /// </summary>
     private sealed class Connection(Socket socket, SessionTunnel tunnel) : NetworkStream(socket, ownsSocket: true)
     {
         private bool _answered, _closed;

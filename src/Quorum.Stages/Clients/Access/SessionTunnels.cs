@@ -20,7 +20,7 @@ internal sealed class SessionTunnels(
     IClock clock) : IDisposable
 {
     /// <summary>
-    /// A doubted tunnel is kept until it is this old, so that a node that is down does not cost a session for each try.
+    /// A tunnel that may be broken is kept until it is this old, so that retries against a stopped node do not each open a new session.
     /// </summary>
     internal static readonly TimeSpan DoubtedIsKept = TimeSpan.FromSeconds(10);
 
@@ -28,7 +28,7 @@ internal sealed class SessionTunnels(
     private const int StartsPerSecond = 3;
 
     /// <summary>
-    /// A start counts against the quota for this long. It is over a second, because a timer can fire a little early.
+    /// How long a session start counts against the quota. This is slightly more than a second, because a timer can fire early.
     /// </summary>
     private static readonly TimeSpan StartCountsFor = TimeSpan.FromSeconds(1.1);
 
@@ -36,8 +36,8 @@ internal sealed class SessionTunnels(
     private static readonly TimeSpan EndsWithin = TimeSpan.FromSeconds(10);
 
     /// <summary>
-    /// Tunnels have their own lookup. A tunnel also fails because of a proxy or a missing right, and RunCommand must
-    /// not avoid a healthy bastion for that.
+    /// A separate bastion lookup for tunnels. A tunnel can fail because of a proxy or a missing permission, and such a failure must not
+    /// make RunCommand avoid a healthy bastion.
     /// </summary>
     private readonly BastionLookup _ways = bastion.Separate();
 
@@ -53,17 +53,15 @@ internal sealed class SessionTunnels(
 
     public TunnelOutages Outages { get; } = new(clock);
 
-    /// <summary>True once a tunnel was open.</summary>
+    /// <summary>True once a tunnel has been opened successfully.</summary>
     public bool Work { get; private set; }
 
     /// <summary>Lists the process ids of the plugins that are running.</summary>
     internal IReadOnlyList<int> ProcessIds =>
         [.. Started().Where(tunnel => !tunnel.HasExited).Select(tunnel => tunnel.ProcessId)];
 
-    /// <summary>
-    /// Finds out whether tunnels work, by opening the first one. While no instance answers, the question stays open.
-    /// </summary>
-    /// <param name="tell">Is called once with the reason, if tunnels do not work.</param>
+    /// <summary>Tests whether tunnels work by opening the first one. If no instance is reachable, the next call tests again.</summary>
+    /// <param name="tell">Called once with the reason if tunnels do not work.</param>
     public async Task ChooseAsync(string host, Action<string> tell, CancellationToken cancellation)
     {
         await _choosing.WaitAsync(cancellation);
@@ -79,11 +77,11 @@ internal sealed class SessionTunnels(
         {
             _isChosen = true;
             _whyNone = why.Message.ReplaceLineEndings(" ");
-            tell($"No tunnel, so requests go by RunCommand, which is slower: {_whyNone}");
+            tell($"No tunnel could be opened, so requests use SSM RunCommand, which is slower: {_whyNone}");
         }
         catch (HttpRequestException)
         {
-            // The first request will say that nobody answers.
+            // The first request will report that no instance is reachable.
         }
         finally
         {
@@ -92,10 +90,10 @@ internal sealed class SessionTunnels(
     }
 
     /// <summary>
-    /// Tells why there can be no tunnel, without opening one. It judges by this machine's plugin, and by what
+    /// Returns why tunnels are unavailable, without opening one. The result is based on the installed plugin and on what
     /// <see cref="ChooseAsync"/> has found.
     /// </summary>
-    /// <returns>Null when nothing is known against a tunnel.</returns>
+    /// <returns>Null if no problem is known.</returns>
     public async Task<string?> WhyNoneAsync(CancellationToken cancellation) =>
         _whyNone ?? await RefusalAsync(cancellation);
 
@@ -111,7 +109,7 @@ internal sealed class SessionTunnels(
 
     /// <param name="host">A name in the cluster's private zone, or the address of Kibana's task.</param>
     /// <exception cref="NoTunnelException">No tunnel could be opened.</exception>
-    /// <exception cref="HttpRequestException">No instance answers.</exception>
+    /// <exception cref="HttpRequestException">No instance is reachable.</exception>
     public async ValueTask<Stream> ConnectAsync(string host, CancellationToken cancellation)
     {
         var tunnel = await TunnelAsync(host, broken: null).WaitAsync(cancellation);
@@ -123,10 +121,10 @@ internal sealed class SessionTunnels(
         return connection ?? throw new NoTunnelException($"{SessionPlugin.Name} closed its port");
     }
 
-    /// <summary>Ends all sessions and plugins, and waits for that.</summary>
+    /// <summary>Terminates all sessions, and waits until their plugins have exited.</summary>
     public void Dispose()
     {
-        // Without a tunnel nothing is awaited, so no second thread is needed. A story in memory has none.
+        // Use a second thread only if there are tunnels to wait for, because in-memory test scenarios run on a single thread.
         var ending = _hosts.Count == 0 ? EndAllAsync() : Task.Run(EndAllAsync);
         ending.GetAwaiter().GetResult();
     }
@@ -150,7 +148,7 @@ internal sealed class SessionTunnels(
         return await plugin.RefusalAsync(cancellation);
     }
 
-    // A second Ctrl+C or SIGTERM ends the process without unwinding.
+    // Also clean up on process exit, because a second Ctrl+C or SIGTERM skips finally blocks.
     private void OnExit(object? sender, EventArgs e) => Dispose();
 
     private List<SessionTunnel> Started()
@@ -158,12 +156,12 @@ internal sealed class SessionTunnels(
         lock (_started) return [.. _started];
     }
 
-    // The opening goes on when its caller gives up: the next caller needs the same tunnel.
+    // The tunnel continues to open even if the caller cancels, because the next caller needs the same tunnel.
     private Task<SessionTunnel> TunnelAsync(string host, SessionTunnel? broken)
     {
         lock (_hosts)
         {
-            if (_end.IsCancellationRequested) throw new NoTunnelException("the command has ended");
+            if (_end.IsCancellationRequested) throw new NoTunnelException("the tunnels are closed, because the command has finished");
             if (_hosts.Count == 0) AppDomain.CurrentDomain.ProcessExit += OnExit;
 
             var (known, since) = _hosts.GetValueOrDefault(host);
@@ -233,10 +231,10 @@ internal sealed class SessionTunnels(
     private static string Explain(Exception failure, string document) => failure switch
     {
         InvalidDocumentException =>
-            $"the SSM document {document} is missing; an administrator's {Advice.ProvisionInfra} makes it",
+            $"the SSM document {document} is missing; an administrator can create it with {Advice.ProvisionInfra}",
         AmazonServiceException { ErrorCode: "AccessDeniedException" } =>
-            $"ssm:StartSession with {document} is not allowed; an administrator's {Advice.ProvisionInfra} "
-                + "allows it to the workflows' roles",
+            $"ssm:StartSession with {document} is not allowed; an administrator can grant it to the workflows' roles "
+                + $"with {Advice.ProvisionInfra}",
         _ => $"Session Manager did not start a session: {failure.Message}",
     };
 
@@ -272,13 +270,13 @@ internal sealed class SessionTunnels(
         }
     }
 
-    // Each call holds its place until a second after its answer, so AWS never sees more in one second.
+    // Each call holds the semaphore until a second after its response, which keeps the calls within AWS's rate limit.
     private async Task<StartSessionResponse> StartAsync(StartSessionRequest request)
     {
         await _starts.WaitAsync(_end.Token);
         try
         {
-            // The command's end does not cancel it: a session whose id we never hear of would stay open.
+            // Never cancel this call: without the session ID from its response, the session could not be closed.
             return await ssm.StartSessionAsync(request, CancellationToken.None).WaitAsync(OpensWithin);
         }
         finally
@@ -298,7 +296,7 @@ internal sealed class SessionTunnels(
         catch (Exception e) when (e is AmazonServiceException or AmazonClientException or HttpRequestException
             or IOException or OperationCanceledException)
         {
-            // The tunnel ends with the plugin, and the session after its idle time.
+            // Safe to ignore: the tunnel closes with the plugin, and AWS closes the session after its idle timeout.
         }
     }
 }

@@ -8,40 +8,41 @@ using Quorum.Foundation;
 
 namespace Quorum.Access;
 
-/// <param name="User">User of the cluster; null when it has no security.</param>
-/// <param name="PasswordParameter">
-/// Name of the SecureString with the user's password. The bastion reads it itself: a command's text is kept in SSM's history.
-/// </param>
-/// <param name="CaParameter">Name of the parameter with the CA, PEM; null for plain HTTP.</param>
+/// <param name="User">The Elasticsearch user, or null if the cluster has security disabled.</param>
+/// <param name="PasswordParameter">The name of the SecureString parameter with the user's password. The bastion reads the password itself,
+/// because SSM keeps the text of every command in its history.</param>
+/// <param name="CaParameter">The name of the parameter with the CA in PEM format, or null for plain HTTP.</param>
 public sealed record SsmAccessOptions(string? User, string? PasswordParameter, string? CaParameter)
 {
-    /// <summary>Document of the account that asks as <see cref="User"/> and nobody else; null: AWS-RunShellScript with a script that names
-    /// the user.</summary>
+    /// <summary>
+    /// The SSM document to run, which can send requests only as <see cref="User"/>. If null, AWS-RunShellScript runs a script that
+    /// specifies the user.
+    /// </summary>
     public string? Document { get; init; }
 
-    /// <summary>Commands at a time. The account's limit is shared with others.</summary>
+    /// <summary>The maximum number of concurrent SSM commands. Other tools share the account's limit.</summary>
     public int Concurrency { get; init; } = 4;
 
-    /// <summary>Limit for the request itself on the bastion; longer than any wait that Elasticsearch is asked for.</summary>
+    /// <summary>The timeout of the HTTP request on the bastion. It must exceed any timeout that is passed to Elasticsearch.</summary>
     public TimeSpan CurlTimeout { get; init; } = TimeSpan.FromSeconds(60);
 
-    /// <summary>Limit for the whole command.</summary>
+    /// <summary>The timeout of the entire SSM command.</summary>
     public TimeSpan CommandTimeout { get; init; } = TimeSpan.FromSeconds(120);
 
-    /// <summary>Largest answer, in bytes after decompression.</summary>
+    /// <summary>The maximum response size, in bytes after decompression.</summary>
     public int MaxAnswerBytes { get; init; } = 64 * 1024 * 1024;
 
-    /// <summary>Shows a line to the person whose request is sent.</summary>
+    /// <summary>Prints a notice for the user who sends the request.</summary>
     internal Action<string>? Tell { get; init; }
 }
 
 /// <summary>
-/// Reaches the private cluster with IAM alone: the bastion sends the requests, through RunCommand. Those that wait together share a
-/// command. The answers come back compressed, in pieces that fit SSM's output limit. To callers this is an ordinary HTTP handler.
+/// An HTTP handler that reaches the private cluster with only IAM credentials: SSM RunCommand makes the bastion send the requests.
+/// Concurrent requests share one command. Responses are compressed and split into chunks that fit SSM's output limit.
 /// </summary>
 public sealed class SsmAccess : HttpMessageHandler
 {
-    /// <summary>The script's exit code when the bastion sent no request, and the shell's when it lacks Python.</summary>
+    /// <summary>Exit codes on the bastion: 3 means that the script sent no request, and 127 that Python is missing.</summary>
     private const int NothingSent = 3, NoSuchProgram = 127;
 
     private readonly IClock _clock;
@@ -50,10 +51,9 @@ public sealed class SsmAccess : HttpMessageHandler
     private readonly RequestQueue _queue;
     private bool _hasTold;
 
-    /// <param name="bastion">
-    /// Gives the instance that runs the SSM agent, Python and the AWS CLI and can reach the cluster; called before each command.
-    /// </param>
-    /// <param name="silent">Told of an instance that a command did not reach, so that another is taken next.</param>
+    /// <param name="bastion">Called before each command. Returns an instance that can reach the cluster and has the SSM agent, Python and
+    /// the AWS CLI.</param>
+    /// <param name="silent">Called when a command does not reach an instance, so that the next command uses another instance.</param>
     public SsmAccess(
         IAmazonSimpleSystemsManagement ssm, Func<CancellationToken, Task<string>> bastion, SsmAccessOptions options, IClock clock,
         Action<string>? silent = null)
@@ -68,11 +68,11 @@ public sealed class SsmAccess : HttpMessageHandler
         // A credentials header would end up in SSM's history.
         if (request.Headers.Authorization is not null)
             throw new InvalidOperationException(
-                "Credentials do not go through the ssm access; the bastion reads them from their SSM parameter.");
+                "A request through SSM must not contain credentials; the bastion reads them from their SSM parameter.");
         var asked = await BastionRequest.OfAsync(request, cancellationToken);
         if (asked.MakesAnApiKey) return BastionAnswer.KeyRefused.ToResponse(request);
         if (asked.Call is null && !Interlocked.Exchange(ref _hasTold, true))
-            _options.Tell?.Invoke("Systems Manager keeps your requests and their answers, documents too, in its history for 30 days.");
+            _options.Tell?.Invoke("Systems Manager keeps your requests and responses, including documents, in its history for 30 days.");
         while (true)
         {
             var answer = await RepeatAsync(asked.IsRead, () => _queue.AskAsync(asked, cancellationToken), cancellationToken);
@@ -94,7 +94,7 @@ public sealed class SsmAccess : HttpMessageHandler
         }
         catch (StageException refused) when (refused.InnerException is InvalidParametersException && _options.Document is not null)
         {
-            // The document is that of an earlier release. Nothing was sent, so all are asked again.
+            // The SSM document is from an earlier release and rejects batches. Nothing was sent, so retry each request separately.
             _queue.SendsSingly = true;
             return [.. requests.Select(_ => new BastionAnswer(0, Failure: "late"))];
         }
@@ -118,7 +118,7 @@ public sealed class SsmAccess : HttpMessageHandler
         if (CurlScript.Failure(first) is { } failure) throw failure;
         if (first.TotalCharacters > _options.MaxAnswerBytes)
             throw new HttpRequestException(
-                HttpRequestError.ConfigurationLimitExceeded, $"the answer is larger than {_options.MaxAnswerBytes} bytes");
+                HttpRequestError.ConfigurationLimitExceeded, $"the response is larger than {_options.MaxAnswerBytes} bytes");
         var (text, size) = (new StringBuilder(first.Piece), first.Piece.Length);
         if (size == 0) throw Damaged(null);
         var starts = Enumerable.Range(1, (first.TotalCharacters - 1) / size).Select(piece => piece * size);
@@ -131,13 +131,13 @@ public sealed class SsmAccess : HttpMessageHandler
         {
             try
             {
-                // Reading a piece again is always safe.
+                // It is always safe to read a chunk of the response again.
                 return (await RepeatAsync(true, () => RunAsync(call, call.Piece(from), cancellation), cancellation)).Piece;
             }
             catch (HttpRequestException lost)
             {
-                // Whatever became of this command, the requests were sent.
-                throw new HttpRequestException(HttpRequestError.ResponseEnded, $"a piece of the answer is missing: {lost.Message}");
+                // The requests have already been sent, regardless of why this chunk could not be read.
+                throw new HttpRequestException(HttpRequestError.ResponseEnded, $"a part of the response is missing: {lost.Message}");
             }
         }
     }
@@ -150,12 +150,12 @@ public sealed class SsmAccess : HttpMessageHandler
             0 => CurlOutput.Parse(output.Output, call.Id),
             NothingSent or NoSuchProgram => throw new HttpRequestException(
                 HttpRequestError.ConnectionError,
-                $"the bastion sent nothing: {output.Error.Trim()}; its role cannot read a parameter, or a tool is missing there"),
+                $"the bastion sent no request: {output.Error.Trim()}; its role cannot read an SSM parameter, or it lacks a required tool"),
             _ => throw new HttpRequestException(HttpRequestError.ResponseEnded, $"the bastion's script failed: {output.Error.Trim()}"),
         };
     }
 
-    /// <summary>Repeats a request that may have been carried out only if repeating it is harmless.</summary>
+    /// <summary>Retries a request whose outcome is unknown, but only if the request is safe to repeat.</summary>
     private async Task<T> RepeatAsync<T>(bool mayRepeat, Func<Task<T>> attempt, CancellationToken cancellation)
     {
         for (var number = 1; ; number++)
@@ -186,7 +186,7 @@ public sealed class SsmAccess : HttpMessageHandler
             {
                 if (body.Length + read > _options.MaxAnswerBytes)
                     throw new HttpRequestException(
-                        HttpRequestError.ConfigurationLimitExceeded, $"the answer is larger than {_options.MaxAnswerBytes} bytes");
+                        HttpRequestError.ConfigurationLimitExceeded, $"the response is larger than {_options.MaxAnswerBytes} bytes");
                 body.Write(buffer, 0, read);
             }
             return body.ToArray();
@@ -200,5 +200,5 @@ public sealed class SsmAccess : HttpMessageHandler
     private const int BufferBytes = 64 * 1024;
 
     private static HttpRequestException Damaged(Exception? inner) =>
-        new(HttpRequestError.ResponseEnded, "the answer came back damaged", inner);
+        new(HttpRequestError.ResponseEnded, "the response from the bastion is damaged", inner);
 }

@@ -3,17 +3,16 @@ using Quorum.Foundation;
 namespace Quorum.Clients.Access;
 
 /// <summary>
-/// Remembers when the tunnel to each host was being opened. That time is Quorum's own, and no client of the cluster
-/// waits for it.
+/// Records the periods in which the tunnel to each host was being opened. These delays affect only Quorum, not the cluster's clients.
 /// </summary>
 internal sealed class TunnelOutages(IClock clock)
 {
-    /// <summary>Only the latest outages are asked for, and a port may stay open for days.</summary>
+    /// <summary>Limits the history, because a port may stay open for days and only recent outages are queried.</summary>
     private const int KeptPerHost = 16;
 
     private readonly Dictionary<string, List<Outage>> _hosts = [];
 
-    /// <summary>An opening that fails ends no outage, so the next try continues it.</summary>
+    /// <summary>Records the start of an outage. If the previous attempt to open the tunnel failed, its outage continues instead.</summary>
     public void Begin(string host)
     {
         lock (_hosts)
@@ -35,7 +34,7 @@ internal sealed class TunnelOutages(IClock clock)
         }
     }
 
-    /// <summary>Returns for how much of the time since a moment the host had no tunnel.</summary>
+    /// <summary>Returns the total time that the host has been without a tunnel since the given moment.</summary>
     public TimeSpan Since(string host, DateTimeOffset moment)
     {
         lock (_hosts)

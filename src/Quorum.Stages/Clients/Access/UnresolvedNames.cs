@@ -1,9 +1,9 @@
 namespace Quorum.Clients.Access;
 
-/// <summary>Reports an unresolved name in the same words on every system and on every way to the cluster.</summary>
+/// <summary>Reports a DNS failure with the same message for every operating system and access method.</summary>
 internal sealed class UnresolvedNames : DelegatingHandler
 {
-    // It has no inner exception, because callers show the innermost message.
+    // No inner exception is attached, because callers show the innermost message.
     public static HttpRequestException Failure(Uri node, string where) =>
         new(HttpRequestError.NameResolutionError, $"{node.Host} does not resolve {where}");
 

@@ -15,11 +15,11 @@ using Quorum.Clients.Sharing;
 
 namespace Quorum.Aws;
 
-// This part says what each client of the SDK does around its calls. A client of another role shares no facts, because
-// it is there to show what that role may read.
+// This file configures the request pipeline of each SDK client. A client for another role bypasses the shared read cache, because its
+// purpose is to test what that role may read.
 public sealed partial class AwsClients
 {
-    // All calls that we make to STS, S3, KMS and EC2 may be repeated.
+    // All of Quorum's calls to STS, S3, KMS and EC2 are safe to retry.
     private sealed class StsClient(AmazonSecurityTokenServiceConfig config, AwsClients aws) : AmazonSecurityTokenServiceClient(config)
     {
         protected override void CustomizeRuntimePipeline(RuntimePipeline pipeline)

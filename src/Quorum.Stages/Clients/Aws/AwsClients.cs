@@ -18,12 +18,12 @@ using Quorum.Settings;
 namespace Quorum.Aws;
 
 /// <summary>
-/// Makes all AWS clients: on the local profile for the embedded AWS with its own key, otherwise with the default credential
-/// chain in the configured region. Clients are made on first use and live as long as this object.
+/// Creates all AWS clients. The local profile uses the embedded AWS and its access key. Other profiles use the default credential chain in
+/// the configured region. Clients are created on first use and live as long as this object.
 /// </summary>
 public sealed partial class AwsClients : IDisposable
 {
-    /// <summary>Route 53 has one address for all regions.</summary>
+    /// <summary>Route 53 has one global endpoint.</summary>
     private const string Route53 = "route53", Route53Region = "us-east-1";
 
     private readonly List<IDisposable> _made = [];
@@ -42,16 +42,16 @@ public sealed partial class AwsClients : IDisposable
 
     public AwsClients(QuorumSettings settings) => _settings = settings;
 
-    /// <summary>The keys of an assumed role, in the place of the usual ones. Set them before the first call.</summary>
+    /// <summary>The credentials of an assumed role, which replace the default credentials. Set them before the first call.</summary>
     internal AWSCredentials? Role { get; set; }
 
     /// <summary>The clients of AWS and of Elasticsearch announce their writes here.</summary>
     internal ChangeWatch Changes { get; } = new();
 
-    /// <summary>What the run has read through these clients.</summary>
+    /// <summary>The cache of what this run has read through these clients.</summary>
     internal Facts Facts { get; } = new(() => Wire.Clock.Now, MayPass);
 
-    /// <summary>Is set while a run holds the cluster's lock.</summary>
+    /// <summary>Checks the cluster's lock before each change. It is set only while a run holds the lock.</summary>
     internal CallPermit? Permit { get; set; }
 
     public IAmazonECS Ecs => Once(ref _ecs, () => new EcsClient(Fenced(new AmazonECSConfig()), this));
@@ -70,7 +70,9 @@ public sealed partial class AwsClients : IDisposable
 
     internal IAmazonS3 S3() => Once(ref _s3, () => new S3Client(At(new AmazonS3Config { ForcePathStyle = IsPlayed }), _pace));
 
-    /// <summary>S3 answers for a bucket only in that bucket's region. The caller disposes of the client.</summary>
+    /// <summary>
+    /// Creates an S3 client for a region, because S3 serves a bucket only in its own region. The caller disposes of the client.
+    /// </summary>
     internal IAmazonS3 S3In(string region)
     {
         var config = At(new AmazonS3Config { ForcePathStyle = IsPlayed });
@@ -81,20 +83,27 @@ public sealed partial class AwsClients : IDisposable
 
     internal IAmazonKeyManagementService Kms() => Once(ref _kms, () => new KmsClient(At(new AmazonKeyManagementServiceConfig()), _pace));
 
-    /// <summary>Something else than AWS answers, and it has no host name for each bucket.</summary>
+    /// <summary>
+    /// True for the embedded AWS or a custom endpoint. These have no host name per bucket, so they need path-style S3 URLs.
+    /// </summary>
     private bool IsPlayed => _settings.Cloud == CloudKind.Local || _settings.AwsEndpoint is not null;
 
-    /// <summary>Clients with the rights of an assumed role. The caller disposes of them.</summary>
+    /// <summary>Creates clients with the permissions of an assumed role. The caller disposes of them.</summary>
     public RoleClients As(AWSCredentials role) => new(
         new EcrClient(At(new AmazonECRConfig(), role), this, facts: null),
         new SsmClient(At(new AmazonSimpleSystemsManagementConfig(), role), this, NewTags(), facts: null),
         new LogsClient(At(new AmazonCloudWatchLogsConfig(), role), _pace));
 
-    /// <summary>For a service whose SDK package a feed may lack. It has the service's address, and the caller disposes of it.</summary>
-    /// <param name="service">The first part of its host's name, which is also its name in a signature.</param>
+    /// <summary>
+    /// Creates an HTTP client that signs requests to an AWS service whose SDK package may be missing from a NuGet feed. The caller disposes
+    /// of the client.
+    /// </summary>
+    /// <param name="service">The first label of the service's host name, which is also its signing name.</param>
     internal HttpClient Signed(string service) => Signed(service, check: null, writes: false);
 
-    /// <summary>Such a client for one change. The change is announced first, and is not sent once the lock may have expired.</summary>
+    /// <summary>
+    /// Creates a signing HTTP client for one change. The change is announced first, and is not sent if the lock may have expired.
+    /// </summary>
     internal async Task<HttpClient> SignedForAChangeAsync(string service)
     {
         await Changes.AnnounceAsync(Change.Lasts);
@@ -123,10 +132,13 @@ public sealed partial class AwsClients : IDisposable
         return Environment.GetEnvironmentVariable("AWS_ENDPOINT_URL") ?? $"https://{host}.{region.PartitionDnsSuffix}";
     }
 
-    /// <summary>The embedded AWS has a key of its own, so no real one is ever sent to it.</summary>
+    /// <summary>The embedded AWS has its own access key, so real credentials are never sent to it.</summary>
     private LocalAccessKey LocalCredentials => new(_settings.LocalKeyFile);
 
-    /// <summary>Signed for the configured region, also where <c>AWS_ENDPOINT_URL</c> names a host that says none.</summary>
+    /// <summary>
+    /// Sets a client's endpoint and credentials. Requests are signed for the configured region, even if the host in <c>AWS_ENDPOINT_URL</c>
+    /// contains no region.
+    /// </summary>
     private T At<T>(T config, AWSCredentials? role = null) where T : ClientConfig
     {
         config.AuthenticationRegion = _settings.Region;

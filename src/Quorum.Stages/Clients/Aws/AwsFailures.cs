@@ -37,7 +37,7 @@ internal static class AwsFailures
         }
         catch (OperationCanceledException e) when (!cancellation.IsCancellationRequested)
         {
-            throw new TransientPortException($"{what}: no answer in time", e);
+            throw new TransientPortException($"{what}: the request timed out", e);
         }
     }
 
@@ -75,11 +75,11 @@ internal static class AwsFailures
     /// <param name="rights">The calls that were needed, as a policy names them.</param>
     public static string WayOut(Exception classified, string rights) => classified switch
     {
-        RefusedPortException => $"check the role's rights ({rights}) and run again: it continues where it stopped",
+        RefusedPortException => $"check the role's permissions ({rights}) and run again: the command continues where it stopped",
         { InnerException: AmazonServiceException failure } when IsThrottling(failure) =>
-            "AWS limits these calls for the whole account: run again when other tools make fewer; it continues where it stopped",
-        _ => "there was no answer in time: check the network (for the embedded AWS its log, .nuke/temp/local/PROFILE/log.txt) and run "
-            + "again: it continues where it stopped",
+            "AWS limits these calls for the whole account: run again when other tools are less busy; Quorum continues where it stopped",
+        _ => "AWS did not respond in time: check the network (for the embedded AWS, check .nuke/temp/local/PROFILE/log.txt) and run "
+            + "again: the command continues where it stopped",
     };
 
     /// <summary>AWS has not carried the call out, because too many like it came.</summary>

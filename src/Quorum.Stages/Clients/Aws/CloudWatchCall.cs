@@ -10,7 +10,7 @@ internal static class CloudWatchCall
     private const string Service = "monitoring";
     private const string Target = "GraniteServiceVersion20100801";
 
-    /// <summary>Sends one request. It fails as <see cref="AwsFailures.Classify"/> does.</summary>
+    /// <summary>Sends one request. It throws the same exceptions as <see cref="AwsFailures.Classify"/>.</summary>
     public static async Task<JsonNode> SendAsync(
         QuorumSettings settings, string operation, JsonObject asked, CancellationToken cancellation)
     {

@@ -5,13 +5,13 @@ using Quorum.Settings;
 
 namespace Quorum.Clients.Aws;
 
-/// <summary>What CloudWatch's alarms of the cluster say now.</summary>
+/// <summary>Reads the cluster's CloudWatch alarms that are firing now.</summary>
 internal static class FiringAlarms
 {
-    /// <summary>As many as CloudWatch tells at once. Nobody reads more.</summary>
+    /// <summary>CloudWatch's maximum page size. One page is enough, because nobody would read a longer list.</summary>
     private const int Most = 100;
 
-    /// <returns>The first line of each, which names the page that helps; empty when none fires.</returns>
+    /// <returns>The first line of each firing alarm's description, which refers to the relevant page of the manual.</returns>
     public static async Task<IReadOnlyList<string>> ReadAsync(QuorumSettings settings, CancellationToken cancellation)
     {
         var asked = new JsonObject { ["AlarmNamePrefix"] = $"{settings.ClusterName}/", ["StateValue"] = "ALARM", ["MaxRecords"] = Most };
@@ -19,9 +19,9 @@ internal static class FiringAlarms
         return [.. answer["MetricAlarms"]!.AsArray().Select(alarm => Say(alarm!)).Distinct().Order(StringComparer.Ordinal)];
     }
 
-    // Who is silent raises all of its alarms, and nothing of what they say is known then.
+    // A source that stops sending metrics raises all of its alarms. Report the missing data instead of each alarm's description.
     private static string Say(JsonNode alarm) =>
         $"{alarm["StateReason"]}".Contains("no datapoints were received", StringComparison.Ordinal)
-            ? $"{$"{alarm["AlarmName"]}".Split('/')[^2]} is silent: {Advice.Docs("alarms")}"
+            ? $"{$"{alarm["AlarmName"]}".Split('/')[^2]} is silent (it sends no metrics): {Advice.Docs("alarms")}"
             : $"{alarm["AlarmDescription"]}".Split('\n')[0].Replace(AlarmText.OrSilent, "", StringComparison.Ordinal);
 }

@@ -4,12 +4,14 @@ using Amazon.S3.Model;
 
 namespace Quorum.Clients.Aws;
 
-/// <summary>Looks at a bucket that no stack owns. It reads no object. The calls fail as <see cref="AwsFailures.Classify"/> does.</summary>
+/// <summary>
+/// Inspects a bucket that no stack owns, without reading any object. Calls throw the same exceptions as <see cref="AwsFailures.Classify"/>.
+/// </summary>
 internal sealed class ForeignBucket(IAmazonS3 s3, string name)
 {
-    /// <summary>S3 names a bucket's region in any answer, also when it refuses the call.</summary>
-    /// <param name="s3">A client with S3's address in any region.</param>
-    /// <returns>Null when there is no such bucket, or no answer.</returns>
+    /// <summary>Returns the bucket's region, which S3 includes in every response, even when it denies access.</summary>
+    /// <param name="s3">A client for the S3 endpoint of any region.</param>
+    /// <returns>Null if the bucket does not exist or S3 does not respond.</returns>
     public static async Task<string?> RegionOfAsync(HttpClient s3, string bucket, CancellationToken cancellation)
     {
         using var request = new HttpRequestMessage(HttpMethod.Head, $"/{bucket}");
@@ -38,7 +40,7 @@ internal sealed class ForeignBucket(IAmazonS3 s3, string name)
         var found = new Dictionary<string, DateTimeOffset>();
         foreach (var inner in (await ListAsync($"{folder}/", cancellation)).CommonPrefixes ?? [])
         {
-            // Each change writes a new object index-N.
+            // Elasticsearch writes a new index-N object each time it changes a repository.
             var states = (await ListAsync($"{inner}index-", cancellation)).S3Objects ?? [];
             if (states.Max(state => state.LastModified) is { } changed) found[inner.TrimEnd('/')] = changed.ToUniversalTime();
         }
@@ -46,7 +48,7 @@ internal sealed class ForeignBucket(IAmazonS3 s3, string name)
         return found;
     }
 
-    /// <summary>One page has 1,000 names, and no cluster is formed that often.</summary>
+    /// <summary>Lists only the first page of 1,000 names. That is enough, because no cluster is recreated that often.</summary>
     private Task<ListObjectsV2Response> ListAsync(string prefix, CancellationToken cancellation)
     {
         var request = new ListObjectsV2Request { BucketName = name, Prefix = prefix, Delimiter = "/" };

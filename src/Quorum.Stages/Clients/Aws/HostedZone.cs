@@ -4,8 +4,8 @@ using static Quorum.Clients.Aws.QueryCall;
 
 namespace Quorum.Clients.Aws;
 
-/// <summary>Reads and writes one hosted zone of Route 53. Its calls fail as those of <see cref="QueryCall"/> do.</summary>
-/// <param name="http">Signs for <see cref="Service"/>.</param>
+/// <summary>Reads and writes one Route 53 hosted zone. Calls throw the same exceptions as <see cref="QueryCall"/>.</summary>
+/// <param name="http">A client that signs requests for <see cref="Service"/>.</param>
 internal sealed class HostedZone(HttpClient http, string id, CancellationToken cancellation)
 {
     public const string Service = "route53";

@@ -4,7 +4,7 @@ using Amazon.Runtime;
 
 namespace Quorum.Clients.Aws;
 
-/// <param name="Name">The service's name in a message.</param>
+/// <param name="Name">The service's name as it appears in error messages.</param>
 internal sealed record JsonService(string Name, string Target, string Protocol);
 
 /// <summary>Speaks AWS's JSON protocol, for services whose SDK package a NuGet feed may lack.</summary>
@@ -25,9 +25,9 @@ internal static class JsonCall
         // An operation without a result has no body.
         if (answer.IsSuccessStatusCode && operation == "SetAlarmState") return new JsonObject();
 
-        // A proxy, for example, answers with a page of its own.
+        // The response may not come from AWS. A proxy, for example, returns its own error page.
         if (!text.StartsWith('{'))
-            throw new AmazonClientException($"HTTP {(int)answer.StatusCode} without an answer of {service.Name}'s");
+            throw new AmazonClientException($"received HTTP {(int)answer.StatusCode}, but the response is not from {service.Name}");
 
         var json = JsonNode.Parse(text)!;
         if (answer.IsSuccessStatusCode) return json;

@@ -6,20 +6,22 @@ using Quorum.Clients.Internet;
 
 namespace Quorum.Clients.Aws;
 
-/// <summary>Is asked once, before a call that changes a service or an instance.</summary>
+/// <summary>Called once before each AWS call that changes a service or an instance.</summary>
 /// <returns>A check that throws when it is too late to send the call. It is null when the run holds no lock.</returns>
 internal delegate Task<Action?> CallPermit();
 
 /// <summary>
-/// Keeps a run from changing services and instances after its lock may have gone to another run, because ECS and EC2
-/// do not check the lock. Each attempt of the SDK is checked when its connection stands and its body is to be written.
+/// Prevents a run from changing services and instances after it may have lost the lock, because ECS and EC2 do not check the lock. Each SDK
+/// attempt is checked after it has connected, just before the request body is written.
 /// </summary>
 internal sealed class LockFence(CallPermit permit) : PipelineHandler
 {
-    /// <summary>Carries a call's check through the SDK to its HTTP client.</summary>
+    /// <summary>Passes the lock check of the current call through the SDK to the HTTP client.</summary>
     private static readonly AsyncLocal<Action?> Check = new();
 
-    /// <summary>The client's configuration must name a <see cref="Http"/> too.</summary>
+    /// <summary>
+    /// Adds the lock check to a client. The client's configuration must also use <see cref="Http"/> as its HTTP client factory.
+    /// </summary>
     public static void AddTo(RuntimePipeline pipeline, CallPermit permit) =>
         pipeline.AddHandlerBefore<RetryHandler>(new LockFence(permit));
 
@@ -30,7 +32,7 @@ internal sealed class LockFence(CallPermit permit) : PipelineHandler
         return await base.InvokeAsync<T>(executionContext);
     }
 
-    /// <summary>Makes HTTP clients like the SDK's own, which also run the check.</summary>
+    /// <summary>Creates HTTP clients that behave like the SDK's own, but also check the lock.</summary>
     internal sealed class Http : SdkHttp
     {
         public override string GetConfigUniqueString(IClientConfig clientConfig) =>
@@ -40,7 +42,7 @@ internal sealed class LockFence(CallPermit permit) : PipelineHandler
             new CheckingHandler(() => Check.Value) { InnerHandler = Wire.Through(wire) };
     }
 
-    /// <summary>Runs the check before each attempt of a client that the SDK has not made.</summary>
+    /// <summary>Wraps the handler of a non-SDK client so that it checks the lock before each attempt.</summary>
     public static HttpMessageHandler Checking(Action check, HttpMessageHandler wire) =>
         new CheckingHandler(() => check) { InnerHandler = wire };
 

@@ -1,20 +1,21 @@
 namespace Quorum.Clients.Aws;
 
 /// <summary>
-/// An Auto Scaling group without its instance. Pulumi does not wait for one, so only the group knows why none came.
+/// An Auto Scaling group that has no instance. Pulumi does not wait for the instance, so only the group's scaling activity shows why the
+/// launch failed.
 /// </summary>
 /// <param name="Name">The slot's name, or <c>the bastion</c>.</param>
 /// <param name="Activity">The group's last activity. It is null when there is none, or it could not be read.</param>
 /// <param name="Why">The reason, as a sentence without its full stop.</param>
 internal sealed record MissingInstance(string Name, ScalingActivity? Activity, string Why)
 {
-    /// <summary>Service Quotas has this code for "Running On-Demand Standard instances".</summary>
+    /// <summary>The Service Quotas code for "Running On-Demand Standard instances".</summary>
     private const string StandardInstances = "L-1216C47A";
 
-    /// <summary>EC2 says these when a zone has none of a type now, or never has.</summary>
+    /// <summary>Phrases in EC2's errors when an instance type is temporarily or permanently unavailable in a zone.</summary>
     private static readonly string[] NoCapacity = ["do not have sufficient", "is not supported in"];
 
-    /// <summary>Somebody has deleted the group.</summary>
+    /// <summary>True if the Auto Scaling group has been deleted.</summary>
     public bool LacksGroup { get; init; }
 
     public bool LacksCapacity =>
@@ -23,12 +24,10 @@ internal sealed record MissingInstance(string Name, ScalingActivity? Activity, s
     public bool LacksTargetGroup =>
         Activity is { HasFailed: true, Text: var text } && text.Contains("target groups not found", StringComparison.Ordinal);
 
-    /// <summary>No instance is on its way.</summary>
+    /// <summary>True if no instance is launching, because the group is missing or its last activity failed.</summary>
     public bool IsRefused => LacksGroup || Activity is { HasFailed: true };
 
-    /// <summary>
-    /// Says what a person must do. It is null when the group may succeed by itself, or the reason is not a known one.
-    /// </summary>
+    /// <summary>The action that the user must take. Null if the group may recover by itself, or if the cause is not recognised.</summary>
     public string? WayOut => Activity?.Text switch
     {
         string text when text.Contains("vCPU limit", StringComparison.OrdinalIgnoreCase) =>
@@ -39,7 +38,9 @@ internal sealed record MissingInstance(string Name, ScalingActivity? Activity, s
         _ => null,
     };
 
-    /// <summary>Asks the group why. A failure of AWS is not thrown, because the caller has its own to report.</summary>
+    /// <summary>
+    /// Reads why the group has no instance. It does not throw on AWS errors, because the caller is already reporting a failure.
+    /// </summary>
     public static async Task<MissingInstance> ReadAsync(
         HttpClient autoScaling, string name, string group, CancellationToken cancellation)
     {
@@ -48,17 +49,17 @@ internal sealed record MissingInstance(string Name, ScalingActivity? Activity, s
             var last = await new ScalingActivities(autoScaling).LastAsync(group, cancellation);
             var why = last is null
                 ? "the Auto Scaling group shows no activity"
-                : $"the last scaling activity says {last}";
+                : $"the last scaling activity reports {last}";
             return new MissingInstance(name, last, why);
         });
 
         MissingInstance Unread(Exception failure)
         {
-            var cause = (failure.InnerException as Amazon.Runtime.AmazonServiceException)?.ErrorCode ?? "no answer";
+            var cause = (failure.InnerException as Amazon.Runtime.AmazonServiceException)?.ErrorCode ?? "no response";
             if (cause == "ValidationError") return new(name, null, $"the Auto Scaling group {group} does not exist") { LacksGroup = true };
 
             var command = $"aws autoscaling describe-scaling-activities --auto-scaling-group-name {group}";
-            var why = $"the last scaling activity could not be read ({cause}); an administrator sees it with {command}";
+            var why = $"the last scaling activity could not be read ({cause}); an administrator can read it with {command}";
             return new(name, null, why);
         }
     }
@@ -70,7 +71,7 @@ internal sealed record MissingInstance(string Name, ScalingActivity? Activity, s
         let verb = same.Count() == 1 ? "has" : "have"
         select $"{string.Join(", ", same)} {verb} no instance: {same.Key}";
 
-    /// <param name="then">What to do when the instances are there, or may come by themselves.</param>
+    /// <param name="then">The final step of the advice, to be taken once nothing blocks the instances from launching.</param>
     public static string WayOutOf(IEnumerable<MissingInstance> all, string then) =>
         string.Join('\n', all.Select(missing => missing.WayOut).OfType<string>().Distinct().Append(then));
 }

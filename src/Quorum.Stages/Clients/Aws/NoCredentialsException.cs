@@ -9,15 +9,17 @@ namespace Quorum.Clients.Aws;
 /// </remarks>
 internal sealed partial class NoCredentialsException(Exception cause) : AmazonClientException(Describe(cause))
 {
-    /// <summary>Each message begins so. A check keeps only the message.</summary>
+    /// <summary>The start of every message of this exception. A check keeps only the message, so this text identifies the error.</summary>
     public const string Words = "there are no AWS credentials";
 
-    /// <summary>The AWS CLI knows kinds of credentials that the SDK does not, such as <c>aws login</c>'s.</summary>
-    public static readonly string Export = $"if the AWS CLI is logged in, pass its credentials on: {ExportCommand}";
+    /// <summary>
+    /// Advice to export the AWS CLI's credentials. The CLI supports sources that the SDK does not, such as <c>aws login</c>.
+    /// </summary>
+    public static readonly string Export = $"if the AWS CLI is logged in, export its credentials: {ExportCommand}";
 
     private const string ChainFailure = "Failed to resolve AWS credentials";
 
-    // The providers say this when nobody has configured them.
+    // The SDK's credential providers use these phrases when they are not configured.
     private static readonly string[] NotConfigured =
     [
         "were not set",
@@ -39,7 +41,7 @@ internal sealed partial class NoCredentialsException(Exception cause) : AmazonCl
 
         return said.Length > 0
             ? $"{Words} that can be used. The AWS SDK says: {said}"
-            : $"{Words}: none in the environment, in a profile, by web identity or of an instance";
+            : $"{Words}: none were found in the environment, a profile, a web identity or the instance metadata";
     }
 
     private static IEnumerable<string> ReasonsOf(Exception cause)

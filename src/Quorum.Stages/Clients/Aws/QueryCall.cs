@@ -7,10 +7,10 @@ namespace Quorum.Clients.Aws;
 /// <summary>Speaks AWS's query protocol, for services whose SDK package a NuGet feed may lack.</summary>
 internal static class QueryCall
 {
-    /// <param name="service">The service's name in a message.</param>
+    /// <param name="service">The service's name as it appears in error messages.</param>
     /// <param name="result">The name of the element to return.</param>
     /// <exception cref="AmazonServiceException">The service refused the call.</exception>
-    /// <exception cref="AmazonClientException">The answer is not the service's.</exception>
+    /// <exception cref="AmazonClientException">The response did not come from the service.</exception>
     public static async Task<XElement> PostAsync(
         HttpClient http, FormUrlEncodedContent form, string service, string result, CancellationToken cancellation)
     {
@@ -32,9 +32,9 @@ internal static class QueryCall
                 StatusCode = response.StatusCode,
             };
 
-        // A proxy, for example, answers with a page of its own.
+        // The response may not come from AWS. A proxy, for example, returns its own error page.
         return Find(answer, result)
-            ?? throw new AmazonClientException($"HTTP {(int)response.StatusCode} without an answer of {service}'s");
+            ?? throw new AmazonClientException($"received HTTP {(int)response.StatusCode}, but the response is not from {service}");
     }
 
     public static XElement? Find(XElement? parent, string name) =>

@@ -5,16 +5,15 @@ using Quorum.Rollout;
 namespace Quorum.Clients.Aws;
 
 /// <summary>
-/// Knows which slots have a name in the private zone. The VPC's resolver remembers for a while that a name is missing,
-/// so nobody may ask for one too early. A slot writes its name before it starts its ECS agent, and the name outlives
-/// the instance.
+/// Tracks which slots have a DNS record in the private zone. The VPC resolver caches negative responses, so a name must not be queried
+/// before its record exists. A slot writes its record before it starts its ECS agent, and the record outlives the instance.
 /// </summary>
 internal sealed class RegisteredSlots(EcsClusterReader cluster)
 {
     private readonly ConcurrentDictionary<string, bool> _seen = new(StringComparer.Ordinal);
     private bool _mayNotAsk;
 
-    /// <returns>The slots that have registered with ECS, in the given order, or all when ECS does not tell.</returns>
+    /// <returns>The slots that have registered with ECS, in the given order, or all slots if ECS cannot be read.</returns>
     public async Task<IReadOnlyList<string>> AmongAsync(IReadOnlyList<string> slots, CancellationToken cancellation)
     {
         if (_mayNotAsk || slots.All(_seen.ContainsKey)) return slots;
@@ -28,7 +27,7 @@ internal sealed class RegisteredSlots(EcsClusterReader cluster)
             return (IReadOnlyList<string>)[.. slots.Where(_seen.ContainsKey)];
         });
 
-        // A person's role that only connects to the cluster needs no right on ECS.
+        // A role that is only used to connect to the cluster does not need ECS permissions.
         IReadOnlyList<string> Unread(Exception failure)
         {
             _mayNotAsk = failure is RefusedPortException;

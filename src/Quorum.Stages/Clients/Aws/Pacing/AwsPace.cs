@@ -4,8 +4,9 @@ using Quorum.Foundation;
 namespace Quorum.Clients.Aws.Pacing;
 
 /// <summary>
-/// Paces and repeats all calls to AWS. A rate limit is for the whole account, and others use a part of it. So no call waits until AWS
-/// has throttled one of its kind. Then their pace halves, and it recovers with each answer.
+/// Paces and retries all calls to AWS. Other tools share the account's rate limits, so the available rate is unknown. Calls are therefore
+/// not delayed until AWS throttles an operation. The rate of that operation is then halved, and recovers with each response that is not
+/// throttled.
 /// </summary>
 internal sealed class AwsPace
 {
@@ -24,13 +25,13 @@ internal sealed class AwsPace
         repeats < (wasThrottled ? RepeatsAfterThrottling : RepeatsAfterFailures);
 
     /// <summary>Waits before a call is repeated.</summary>
-    /// <param name="repeat">The first is number 1.</param>
+    /// <param name="repeat">The number of the retry, starting at 1.</param>
     public static Task PauseAsync(int repeat, CancellationToken cancellation) =>
         Clock.Delay(FirstPause * Math.Min(Math.Pow(2, repeat - 1), LongestPause / FirstPause), cancellation);
 
-    /// <summary>Waits for the turn of one attempt.</summary>
+    /// <summary>Waits until the rate limit allows another attempt.</summary>
     /// <param name="kind">The service and the operation.</param>
-    /// <returns>Is told whether AWS has throttled the attempt.</returns>
+    /// <returns>A callback with which the caller reports whether AWS throttled the attempt.</returns>
     public async ValueTask<Action<bool>> TurnAsync(string kind, CancellationToken cancellation)
     {
         var lane = _lanes.GetOrAdd(kind, _ => new());
@@ -60,7 +61,8 @@ internal sealed class AwsPace
             }
         }
 
-        /// <param name="slowdowns">Their number when the attempt got its turn. Attempts that went together slow the lane only once.</param>
+        /// <param name="slowdowns">The number of slowdowns when the attempt was scheduled. It ensures that concurrent throttled attempts
+        /// reduce the rate only once.</param>
         public void Note(bool wasThrottled, int slowdowns)
         {
             lock (_lock)

@@ -3,7 +3,7 @@ using Quorum.Foundation;
 
 namespace Quorum.Clients.Aws.Pacing;
 
-/// <summary>Makes calls without an SDK client follow <see cref="AwsPace"/>. Each of them may be sent twice without harm.</summary>
+/// <summary>Applies <see cref="AwsPace"/> to calls that use no SDK client. All such calls are safe to retry.</summary>
 internal sealed class PacedHandler(AwsPace pace, string service) : DelegatingHandler
 {
     private static readonly TimeSpan AttemptLimit = TimeSpan.FromSeconds(10);
@@ -29,7 +29,7 @@ internal sealed class PacedHandler(AwsPace pace, string service) : DelegatingHan
             }
             catch (HttpRequestException lost) when (MayPass(lost) && AwsPace.MayRepeat(repeats, wasThrottled: false))
             {
-                // The next round sends it again.
+                // The next iteration retries the request.
             }
         }
     }

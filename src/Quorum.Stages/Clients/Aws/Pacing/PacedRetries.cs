@@ -3,7 +3,7 @@ using Amazon.Runtime.Internal;
 
 namespace Quorum.Clients.Aws.Pacing;
 
-/// <summary>Makes a client of the SDK follow <see cref="AwsPace"/>. The SDK still says which failures are worth a repeat.</summary>
+/// <summary>Applies <see cref="AwsPace"/> to an SDK client. The SDK still decides which failures to retry.</summary>
 internal sealed class PacedRetries(AwsPace pace) : PipelineHandler
 {
     public static void AddTo(RuntimePipeline pipeline, IClientConfig config, AwsPace pace)
@@ -44,7 +44,7 @@ internal sealed class PacedRetries(AwsPace pace) : PipelineHandler
             return !AwsPace.MayRepeat(call.Retries, call.ContextAttributes.TryGetValue(nameof(PacedRetries), out var was) && was is true);
         }
 
-        /// <summary>The SDK's quota of repeats is for the whole process, and a long roll would use it up.</summary>
+        /// <summary>Bypasses the SDK's process-wide retry quota, which a long roll would exhaust.</summary>
         public override bool OnRetry(IExecutionContext executionContext, bool bypassAcquireCapacity, bool isThrottlingError) => true;
 
         public override Task WaitBeforeRetryAsync(IExecutionContext executionContext) =>

@@ -9,8 +9,8 @@ using Quorum.Clients.Changes;
 namespace Quorum.Clients.Aws.Pacing;
 
 /// <summary>
-/// Keeps the SDK from repeating a call that must not run twice. The SDK's own settings hold for a whole client, and
-/// would also end the retries after throttling, which are safe. A call that is not listed here is sent once.
+/// Prevents the SDK from retrying a call that must not run twice. The SDK's own retry settings apply to an entire client, and would also
+/// disable the safe retries after throttling. A call that is not listed here as idempotent runs at most once.
 /// </summary>
 internal sealed class SafeRetries : PipelineHandler
 {
@@ -25,7 +25,7 @@ internal sealed class SafeRetries : PipelineHandler
         }
         catch (Exception e) when (MustNotRepeat(call, e))
         {
-            // The exception has no status and no inner exception, because the SDK decides on a retry by those.
+            // Omit the status code and the inner exception, because the SDK uses them to decide whether to retry.
             var operation = call.RequestName[..^"Request".Length];
             throw new AmazonServiceException($"{operation} may or may not have been carried out: {e.Message}")
             {
@@ -43,7 +43,7 @@ internal sealed class SafeRetries : PipelineHandler
         PutLifecyclePolicyRequest or PutImageTagMutabilityRequest or PutImageScanningConfigurationRequest
             or BatchDeleteImageRequest or DeleteServiceRequest or TerminateSessionRequest => true,
         Amazon.ECS.Model.TagResourceRequest or Amazon.ECR.Model.TagResourceRequest or AddTagsToResourceRequest => true,
-        // AWS answers a repeated call with "already done", and the callers expect that.
+        // If one of these calls is repeated, AWS responds that it is already done, and the callers handle that response.
         PutParameterRequest or DeleteParameterRequest or CreateServiceRequest or PutImageRequest
             or Amazon.CloudWatchLogs.Model.CreateLogStreamRequest => true,
         _ => AwsChanges.OnlyReads(request),
@@ -57,7 +57,7 @@ internal sealed class SafeRetries : PipelineHandler
         HttpRequestException { HttpRequestError: HttpRequestError.NameResolutionError } => false,
         // The SDK failed before it sent the call, for example because it has no credentials.
         AmazonClientException => false,
-        // The lock's term had ended, so the call's body was not written.
+        // The lock had expired, so the request body was never sent.
         Rollout.TransientPortException => false,
         _ => true,
     };
