@@ -15,12 +15,12 @@ using Quorum.Secrets;
 namespace Quorum.Cluster;
 
 /// <summary>
-/// Decides how requests reach the cluster, and as which user. Only this class knows the three ways: direct, by tunnel
-/// and by RunCommand.
+/// Decides how requests reach the cluster, and as which user. It hides the three access methods (direct, tunnel and RunCommand) from other
+/// classes.
 /// </summary>
 internal sealed class ClusterConnections(StageContext context, InfraOutputs infra, ClusterSecrets secrets)
 {
-    /// <summary>The bastion's agent must take the command, run it, and be asked for the answer.</summary>
+    /// <summary>The timeout of a RunCommand request. It covers delivery to the bastion, execution and polling for the result.</summary>
     private static readonly TimeSpan SsmAttempt = TimeSpan.FromSeconds(90);
 
     /// <summary>A tunnel gets twice the time of a direct request, because a session may have to start first.</summary>
@@ -35,7 +35,7 @@ internal sealed class ClusterConnections(StageContext context, InfraOutputs infr
         /// <summary>The clients of one login share their connections.</summary>
         Shared,
 
-        /// <summary>The client has its own queue for the bastion, so that it keeps no other client waiting.</summary>
+        /// <summary>The client has its own request queue for the bastion, so that it does not delay other clients.</summary>
         Own,
 
         /// <summary>The client connects again for each request, as a new client of the load balancer would.</summary>
@@ -50,7 +50,7 @@ internal sealed class ClusterConnections(StageContext context, InfraOutputs infr
     /// </summary>
     public bool ByCommands => ThroughSsm && !context.Tunnels.Work;
 
-    /// <summary>It is null unless requests go through tunnels.</summary>
+    /// <summary>The record of tunnel outages, or null if requests do not use tunnels.</summary>
     public TunnelOutages? Outages => ThroughSsm && context.Tunnels.Work ? context.Tunnels.Outages : null;
 
     public BastionLookup Bastion => context.Bastion;
@@ -58,8 +58,8 @@ internal sealed class ClusterConnections(StageContext context, InfraOutputs infr
     private bool MayChoose => ByCommands && context.Settings.SessionPlugin != SessionPlugin.None;
 
     /// <summary>
-    /// Chooses between tunnel and RunCommand. Asking for a login or for the nodes also chooses. The choice waits until
-    /// a slot has a host name, because the bastion looks the host up as soon as a session starts.
+    /// Chooses between tunnel and RunCommand. This also happens automatically when a login or the node list is requested. The choice is
+    /// deferred until a slot has a host name, because the bastion resolves the name as soon as a session starts.
     /// </summary>
     public async Task ChooseWayAsync(CancellationToken cancellation)
     {
@@ -92,7 +92,7 @@ internal sealed class ClusterConnections(StageContext context, InfraOutputs infr
         return _logins.GetOrAdd(use, login);
     }
 
-    /// <summary>Every client of the cluster is made here.</summary>
+    /// <summary>Creates an Elasticsearch client. All clients for the cluster come from this method.</summary>
     public ElasticsearchClient Client(ClusterLogin? login, IReadOnlyList<Uri> nodes, Route route = Route.Shared)
     {
         if (nodes.Count == 0) throw new NoInstanceException(infra.ClusterName);
@@ -114,8 +114,8 @@ internal sealed class ClusterConnections(StageContext context, InfraOutputs infr
     }
 
     /// <summary>
-    /// Returns the handler for the chosen way. A connection carries the CA and the password itself. For a RunCommand,
-    /// the bastion reads them from their parameters.
+    /// Returns the handler for the chosen access method. Direct and tunnel connections use the CA and password locally. With RunCommand,
+    /// the bastion reads them from SSM.
     /// </summary>
     public HttpMessageHandler Reach(ClusterLogin? login, bool toBalancer = false)
     {
@@ -125,8 +125,8 @@ internal sealed class ClusterConnections(StageContext context, InfraOutputs infr
     }
 
     /// <summary>
-    /// Returns a handler that lets Quorum's own users in even while the security index is unavailable. Do not use it
-    /// for a connection that is handed to others.
+    /// Returns a handler that falls back to the rescue login for Quorum's own users while the security index is unavailable. Do not use it
+    /// for a connection that other programs or people will use.
     /// </summary>
     public HttpMessageHandler ReachOrRescue(ClusterLogin? login, bool toBalancer = false)
     {
@@ -151,8 +151,7 @@ internal sealed class ClusterConnections(StageContext context, InfraOutputs infr
     private HttpMessageHandler ReachByTunnel(ClusterLogin? login, bool toBalancer) => DirectAccess.Create(
         (to, cancelled) =>
         {
-            // The tunnel knows the load balancer by its private name only. TLS still checks the name that was asked
-            // for.
+            // The tunnel can reach the load balancer only by its private name. TLS still verifies the host name in the request.
             var host = toBalancer ? infra.EndpointName! : to.DnsEndPoint.Host;
             return context.Tunnels.ConnectAsync(host, cancelled);
         },
@@ -163,7 +162,7 @@ internal sealed class ClusterConnections(StageContext context, InfraOutputs infr
         var looksOnly = login is not null && SmokeDocument.Users.Contains(login.User);
         var options = new SsmAccessOptions(login?.User, login?.PasswordParameter, login?.CaParameter)
         {
-            // A read-only user has no right to run its own script on the bastion.
+            // A read-only user is not permitted to run arbitrary scripts on the bastion, so it uses a fixed SSM document.
             Document = looksOnly ? SmokeDocument.Name(context.Settings.ClusterName) : null,
             Tell = context.Say,
         };

@@ -9,7 +9,7 @@ using Quorum.Stack;
 
 namespace Quorum.Cluster;
 
-/// <summary>Gives a run its cluster, with the lock and the records.</summary>
+/// <summary>Gives a run access to its cluster, the cluster's lock and its records.</summary>
 internal static class ClusterExtensions
 {
     extension(StageContext context)
@@ -31,7 +31,7 @@ internal static class ClusterExtensions
                 IsWholeWithout = new OtherCopies(context).AreWholeAsync,
             };
 
-        /// <summary>Guards a command that does not read the cluster.</summary>
+        /// <summary>Checks that the stack is the right one, for a command that does not otherwise read the cluster.</summary>
         /// <returns>The stack on AWS, if it can be read.</returns>
         public async Task<ResourceGraph?> RefuseWrongStackAsync(CancellationToken cancellation)
         {
@@ -43,13 +43,13 @@ internal static class ClusterExtensions
             }
             catch (StageException unread) when (unread is not WrongStackException)
             {
-                // Such a command needs neither Pulumi nor the right to read the state.
+                // An unreadable stack is ignored, because these commands must work without Pulumi or permission to read its state.
                 return null;
             }
         }
 
-        /// <summary>Returns the cluster as an earlier run has provisioned it.</summary>
-        /// <exception cref="StageException">Nothing is provisioned yet, or the embedded AWS does not run.</exception>
+        /// <summary>Returns the cluster that an earlier run provisioned.</summary>
+        /// <exception cref="StageException">Nothing is provisioned yet, or the embedded AWS is not running.</exception>
         public async Task<ProvisionedCluster> FindClusterAsync(CancellationToken cancellation)
         {
             await context.CheckLocalCloudAsync(cancellation);

@@ -14,7 +14,7 @@ internal static class ClusterResults
             set => results.Keep(value);
         }
 
-        /// <summary>The cluster that an earlier run has provisioned, once a command has read it.</summary>
+        /// <summary>The cluster that an earlier run provisioned. Null until a command has read it.</summary>
         public ProvisionedCluster? Found
         {
             get => results.Of<ProvisionedCluster>();
@@ -27,7 +27,7 @@ internal static class ClusterResults
 
     extension(CommandRun run)
     {
-        /// <summary>Returns the cluster that this run has provisioned, or else the one that is there.</summary>
+        /// <summary>Returns the cluster that this run provisioned, or otherwise looks up the existing cluster.</summary>
         public async Task<ProvisionedCluster> ClusterAsync() =>
             run.Results.Cluster ?? (run.Results.Found = await run.Context.FindClusterAsync(run.Cancellation));
     }

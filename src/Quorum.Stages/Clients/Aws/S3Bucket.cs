@@ -5,12 +5,13 @@ using Amazon.S3.Model;
 namespace Quorum.Clients.Aws;
 
 /// <summary>
-/// Empties or closes a bucket. A bucket that is gone needs neither. The calls fail as <see cref="AwsFailures.Classify"/> does.
+/// Empties a bucket or blocks public access to it. A bucket that no longer exists is not an error. Other failures are translated by
+/// <see cref="AwsFailures.Classify"/>.
 /// </summary>
-/// <param name="owner">S3 refuses the calls if the bucket belongs to another account.</param>
+/// <param name="owner">The account that is expected to own the bucket. S3 refuses the calls if another account owns it.</param>
 internal sealed class S3Bucket(IAmazonS3 s3, string name, string owner)
 {
-    /// <summary>Returns up to 1,000 versions and delete markers, as a deletion names them.</summary>
+    /// <summary>Returns up to 1,000 object versions and delete markers, in the form that a DeleteObjects request takes.</summary>
     public async Task<List<KeyVersion>> FirstVersionsAsync(CancellationToken cancellation)
     {
         var request = new ListVersionsRequest { BucketName = name, ExpectedBucketOwner = owner };
@@ -18,8 +19,8 @@ internal sealed class S3Bucket(IAmazonS3 s3, string name, string owner)
         return (page?.Versions ?? []).ConvertAll(each => new KeyVersion { Key = each.Key, VersionId = each.VersionId });
     }
 
-    /// <param name="deleted">Is told how many versions are gone so far.</param>
-    /// <returns>That number at the end.</returns>
+    /// <param name="deleted">Called after each batch with the number of object versions deleted so far.</param>
+    /// <returns>The total number of deleted object versions.</returns>
     public async Task<int> EmptyAsync(Action<int> deleted, CancellationToken cancellation)
     {
         var count = 0;
@@ -63,7 +64,7 @@ internal sealed class S3Bucket(IAmazonS3 s3, string name, string owner)
             }
             catch (DeleteObjectsException some) when (some.Response.DeleteErrors is [var first, ..])
             {
-                // S3 tells the error of a single object with the status 200.
+                // When S3 cannot delete an individual object, it reports the error in a response with status 200.
                 throw new AmazonServiceException(first.Message) { ErrorCode = first.Code, StatusCode = some.Response.HttpStatusCode };
             }
             catch (AmazonS3Exception gone) when (gone.ErrorCode == "NoSuchBucket")

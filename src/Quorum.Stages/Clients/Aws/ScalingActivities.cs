@@ -12,16 +12,16 @@ internal sealed record ScalingActivity(string Status, string Text)
     public override string ToString() => $"{Status}: {Text.TrimEnd('.')}";
 }
 
-/// <summary>Reads what Auto Scaling did, without the SDK's package, which a NuGet feed may lack.</summary>
-/// <param name="http">A client that signs for <see cref="Service"/>, and has its address.</param>
+/// <summary>Reads Auto Scaling activities over HTTP, because a NuGet feed may lack the SDK's Auto Scaling package.</summary>
+/// <param name="http">An HTTP client that signs requests for <see cref="Service"/> and sends them to its endpoint.</param>
 internal sealed class ScalingActivities(HttpClient http)
 {
     public const string Service = "autoscaling", ApiVersion = "2011-01-01";
 
     private const string Operation = "DescribeScalingActivities";
 
-    /// <summary>Reads the group's last activity. It fails as <see cref="AwsFailures.Classify"/> does.</summary>
-    /// <returns>Null when the group has done nothing in the six weeks that AWS remembers.</returns>
+    /// <summary>Reads the group's last activity. Failures are translated by <see cref="AwsFailures.Classify"/>.</summary>
+    /// <returns>Null if the group had no activity in the six weeks of history that AWS keeps.</returns>
     public Task<ScalingActivity?> LastAsync(string group, CancellationToken cancellation) =>
         AwsFailures.Classify($"{Service}:{Operation}", () => AskAsync(group, cancellation), cancellation);
 

@@ -3,17 +3,17 @@ using Amazon.EC2.Model;
 
 namespace Quorum.Clients.Aws;
 
-/// <summary>A day on which EC2 will stop, retire or restart an instance, without regard to its node.</summary>
-/// <param name="Slot">Null for the bastion.</param>
-/// <param name="Code">As EC2 names it, e.g. <c>instance-retirement</c>.</param>
+/// <summary>An EC2 scheduled event: EC2 will stop, retire or restart the instance, even if a node is running on it.</summary>
+/// <param name="Slot">The instance's slot, or null for the bastion.</param>
+/// <param name="Code">The EC2 event code, such as <c>instance-retirement</c>.</param>
 internal sealed record ScheduledEvent(string InstanceId, string? Slot, string Code, DateTimeOffset At);
 
-/// <summary>Reads what EC2 has scheduled for the instances of the slots and of the bastion.</summary>
+/// <summary>Reads the EC2 scheduled events of the slots' instances and of the bastion.</summary>
 internal static class ScheduledEvents
 {
     private const int MostIdsInACall = 100;
 
-    /// <summary>Returns each instance's first event. It fails as <see cref="AwsFailures.Classify"/> does.</summary>
+    /// <summary>Returns each instance's next event. Failures are translated by <see cref="AwsFailures.Classify"/>.</summary>
     public static async Task<IReadOnlyList<ScheduledEvent>> ReadAsync(
         IAmazonEC2 ec2, string cluster, CancellationToken cancellation)
     {
@@ -44,11 +44,14 @@ internal static class ScheduledEvents
 
     private static string? SlotOf(Instance instance) => instance.Tags.Value(TaggedInstances.SlotTag);
 
-    /// <summary>A team's own instances may have the cluster's tag too.</summary>
+    /// <summary>Checks for a slot tag or the bastion's tag, because a team's own instances may also have the cluster tag.</summary>
     private static bool IsOurs(Instance instance) =>
         SlotOf(instance) is not null || instance.Tags.Value(TaggedInstances.RoleTag) == "bastion";
 
-    /// <summary>EC2 lists an event for up to a week after its end, and says so only in its description.</summary>
+    /// <summary>
+    /// Returns false for a completed or canceled event. EC2 lists such an event for up to a week, and marks it only by a prefix in its
+    /// description.
+    /// </summary>
     private static bool IsStillToCome(InstanceStatusEvent listed) =>
         listed.Description?.Split(' ')[0] is not ("[Completed]" or "[Canceled]");
 }

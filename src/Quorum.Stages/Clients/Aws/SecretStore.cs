@@ -115,7 +115,7 @@ public sealed class SecretStore(IAmazonSimpleSystemsManagement ssm, Redaction re
         catch (Exception e) when (e is TransientPortException or RefusedPortException)
         {
             throw new StageException(
-                $"A parameter of the cluster's secrets could not be read or written: {e.Message}",
+                $"Quorum could not read or write the cluster's secrets in SSM Parameter Store: {e.Message}",
                 AwsFailures.WayOut(e, "ssm:GetParameter, ssm:PutParameter, kms:Decrypt"),
                 e);
         }

@@ -2,10 +2,10 @@ namespace Quorum.Clients.Aws;
 
 internal static class SideBySide
 {
-    /// <summary>This many reads stay far below the rate that ECS allows an account.</summary>
+    /// <summary>The limit on concurrent reads, which keeps them far below the ECS rate limit of an account.</summary>
     private const int ReadsAtOnce = 8;
 
-    /// <returns>The answers, in the order of the items.</returns>
+    /// <returns>The results, in the same order as the items.</returns>
     public static async Task<TRead[]> ReadAsync<T, TRead>(
         IEnumerable<T> items, Func<T, Task<TRead>> read, CancellationToken cancellation)
     {

@@ -4,12 +4,13 @@ using static Quorum.Clients.Aws.QueryCall;
 namespace Quorum.Clients.Aws;
 
 /// <summary>The Auto Scaling group of a slot.</summary>
-/// <param name="HasInstance">An instance runs or is being launched.</param>
+/// <param name="HasInstance">True if an instance is running or being launched.</param>
 /// <param name="TargetGroups">The ARNs of the attached target groups, including deleted ones.</param>
 internal sealed record SlotGroup(string Slot, string Name, bool LaunchesSpot, bool HasInstance, IReadOnlyList<string> TargetGroups);
 
-/// <summary>Reads and changes the slots' Auto Scaling groups. Its calls fail as <see cref="AwsFailures.Classify"/> does.</summary>
-/// <param name="http">A client that signs for <see cref="ScalingActivities.Service"/>, and has its address.</param>
+/// <summary>Reads and changes the slots' Auto Scaling groups. Failures are translated by <see cref="AwsFailures.Classify"/>.</summary>
+/// <param name="http">An HTTP client that signs requests for <see cref="ScalingActivities.Service"/> and sends them to its
+/// endpoint.</param>
 internal sealed class SlotGroups(HttpClient http)
 {
     private const string Share = "OnDemandPercentageAboveBaseCapacity";
@@ -32,7 +33,7 @@ internal sealed class SlotGroups(HttpClient http)
         }
     }
 
-    /// <summary>Auto Scaling then replaces the group's Spot instance, even if a node runs on it.</summary>
+    /// <summary>Switches the group to On-Demand. Auto Scaling then replaces its Spot instance, even if a node is running on it.</summary>
     public Task SwitchToOnDemandAsync(SlotGroup group, CancellationToken cancellation)
     {
         var fields = new Dictionary<string, string>
@@ -43,13 +44,14 @@ internal sealed class SlotGroups(HttpClient http)
         return CallAsync("UpdateAutoScalingGroup", fields, cancellation);
     }
 
-    /// <returns>Null for a group that is no slot's, such as the bastion's.</returns>
+    /// <returns>Null for a group that does not belong to a slot, such as the bastion's group.</returns>
     private static SlotGroup? Parse(XElement group)
     {
         var slotTag = Members(group, "Tags").FirstOrDefault(tag => Text(tag, "Key") == TaggedInstances.SlotTag);
         if (Text(slotTag, "Value") is not { } slot) return null;
 
-        // Auto Scaling rounds the number of On-Demand instances up, so any share above 0 covers a group's only instance.
+        // Auto Scaling rounds the number of On-Demand instances up. A group of one instance therefore uses Spot only if the On-Demand
+        // percentage is 0.
         var distribution = Find(group, "InstancesDistribution");
         var launchesSpot = Text(distribution, Share) == "0" && Text(distribution, "OnDemandBaseCapacity") is null or "0";
         var hasInstance = Members(group, "Instances").Any(each => Text(each, "LifecycleState") is not ("Terminating" or "Terminated"));

@@ -12,8 +12,8 @@ internal static class SlotMetrics
 
     private const int Hour = 3600;
 
-    /// <param name="start">The beginning of an hour.</param>
-    /// <returns>For each slot, the highest value of each hour, or NaN where it reported none.</returns>
+    /// <param name="start">The start of the period, which must be on the hour.</param>
+    /// <returns>For each slot, the maximum of each hour, or NaN for an hour without data.</returns>
     public static async Task<Dictionary<string, double[]>> HourlyAsync(
         QuorumSettings settings,
         string metric,

@@ -5,8 +5,8 @@ namespace Quorum.Clients.Aws;
 
 internal static class SsmParameters
 {
-    /// <param name="name">With <c>:N</c> for an earlier version.</param>
-    /// <returns>Null when there is none.</returns>
+    /// <param name="name">The parameter name. Append <c>:N</c> to read version N.</param>
+    /// <returns>Null if the parameter or the version does not exist.</returns>
     public static async Task<Parameter?> FindAsync(this IAmazonSimpleSystemsManagement ssm, string name, CancellationToken cancellation)
     {
         try
@@ -21,8 +21,8 @@ internal static class SsmParameters
         }
     }
 
-    /// <summary>Writes a parameter that is no secret.</summary>
-    /// <returns>Its new version; null when it exists and may not be overwritten.</returns>
+    /// <summary>Writes a plain, unencrypted parameter.</summary>
+    /// <returns>The parameter's new version, or null if it already exists and must not be overwritten.</returns>
     public static async Task<long?> WriteAsync(
         this IAmazonSimpleSystemsManagement ssm, string name, string value, bool overwrite, CancellationToken cancellation)
     {
@@ -39,7 +39,8 @@ internal static class SsmParameters
         }
     }
 
-    /// <returns>False when there was none. That is fine: a repeated call whose first answer was lost finds its work done.</returns>
+    /// <returns>False if the parameter did not exist. This is not an error, because an earlier attempt whose response was lost may have
+    /// deleted it.</returns>
     public static async Task<bool> DeleteIfPresentAsync(
         this IAmazonSimpleSystemsManagement ssm, string name, CancellationToken cancellation)
     {

@@ -10,13 +10,13 @@ internal static class TaggedInstances
 
     private const string DataDevice = "/dev/sdf", RootDevice = "/dev/xvda";
 
-    /// <param name="states">E.g. <c>running</c>.</param>
-    /// <param name="tag">All instances that have it.</param>
-    /// <param name="values">Of the tag; any when none is given.</param>
+    /// <param name="states">The instance states to match, such as <c>running</c>.</param>
+    /// <param name="tag">The key of a tag that the instances must have.</param>
+    /// <param name="values">The tag values to match. An empty list matches any value.</param>
     public static async Task<List<Instance>> TaggedAsync(
         this IAmazonEC2 ec2, string cluster, string tag, List<string> values, List<string> states, CancellationToken cancellation)
     {
-        // Readers of all instances ask the same question, so that they share its answer.
+        // Callers that match any tag value all send the same request, so that they can share one response.
         List<Filter> filters = values.Count == 0
             ? [new("instance-state-name", ["pending", "running", "stopping", "stopped"])]
             : [new($"tag:{tag}", values), new("instance-state-name", states)];
@@ -47,13 +47,13 @@ internal static class TaggedInstances
         return (answer.Volumes ?? []).FindAll(volume => !CameWithItsInstance(volume));
     }
 
-    /// <summary>The same, and it fails as <see cref="AwsFailures.Classify"/> does.</summary>
+    /// <summary>Finds the slots' data volumes. Failures are translated by <see cref="AwsFailures.Classify"/>.</summary>
     public static Task<List<Volume>> SlotVolumesAsync(this IAmazonEC2 ec2, string cluster, CancellationToken cancellation) =>
         AwsFailures.Classify("ec2:DescribeVolumes", () => ec2.DataVolumesAsync(cluster, cancellation), cancellation);
 
     public static bool IsAttached(this Volume volume) => volume.Attachments?.Exists(each => each.State?.Value != "detached") == true;
 
-    // A robot may copy an instance's tags to all its volumes.
+    // Tags alone do not identify a data volume, because a tagging tool may copy an instance's tags to all its volumes.
     public static bool CameWithItsInstance(Volume volume) =>
         volume.Attachments is [{ Device: RootDevice } or { DeleteOnTermination: true, Device: not DataDevice }, ..];
 }

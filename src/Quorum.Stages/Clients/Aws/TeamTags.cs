@@ -7,7 +7,9 @@ using Ssm = Amazon.SimpleSystemsManagement.Model;
 
 namespace Quorum.Clients.Aws;
 
-/// <summary>Puts the team's tags into each call that creates something. An account's policy looks for them there.</summary>
+/// <summary>
+/// Adds the team's tags to each request that creates a resource, because an account's policy may require tags at creation.
+/// </summary>
 internal sealed class TeamTags(IReadOnlyDictionary<string, string> tags) : PipelineHandler
 {
     public List<Tag> ForEcs => [.. tags.Select(tag => new Tag { Key = tag.Key, Value = tag.Value })];
@@ -22,7 +24,10 @@ internal sealed class TeamTags(IReadOnlyDictionary<string, string> tags) : Pipel
         return base.InvokeAsync<T>(executionContext);
     }
 
-    /// <summary>SSM refuses tags in a call that may overwrite, so such a call first tries to create the parameter.</summary>
+    /// <summary>
+    /// Writes a parameter. SSM rejects a request that has both tags and Overwrite, so this first tries to create the parameter with tags,
+    /// and overwrites it only if it exists.
+    /// </summary>
     public async Task<Ssm.PutParameterResponse> PutAsync(Ssm.PutParameterRequest request, Func<Task<Ssm.PutParameterResponse>> send)
     {
         if (tags.Count == 0) return await send();

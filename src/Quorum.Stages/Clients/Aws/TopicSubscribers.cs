@@ -4,7 +4,7 @@ using static Quorum.Clients.Aws.QueryCall;
 
 namespace Quorum.Clients.Aws;
 
-/// <param name="Name">A mail address, or else only the protocol, because a webhook's address is a secret.</param>
+/// <param name="Name">The email address. Other subscriptions show only their protocol, because a webhook URL is a secret.</param>
 internal sealed record Subscriber(string Name, bool IsConfirmed);
 
 /// <summary>Reads who is subscribed to an SNS topic.</summary>
@@ -12,7 +12,7 @@ internal static class TopicSubscribers
 {
     private const string Service = "sns", Operation = "ListSubscriptionsByTopic", ApiVersion = "2010-03-31";
 
-    /// <summary>Reads all pages. It fails as <see cref="AwsFailures.Classify"/> does.</summary>
+    /// <summary>Lists all subscribers of the topic. Failures are translated by <see cref="AwsFailures.Classify"/>.</summary>
     public static Task<List<Subscriber>> ReadAsync(AwsClients aws, string topic, CancellationToken cancellation) =>
         AwsFailures.Classify($"{Service}:{Operation}", () => AskAsync(aws, topic, cancellation), cancellation);
 
@@ -38,7 +38,7 @@ internal static class TopicSubscribers
         }
     }
 
-    /// <returns>Null for somebody who has unsubscribed. SNS goes on listing those for a while.</returns>
+    /// <returns>Null for a deleted subscription, which SNS continues to list for a while.</returns>
     private static Subscriber? Read(XElement subscription)
     {
         var arn = Find(subscription, "SubscriptionArn")?.Value ?? "";
@@ -46,6 +46,6 @@ internal static class TopicSubscribers
 
         var protocol = Find(subscription, "Protocol")?.Value;
         var address = protocol == "email" ? Find(subscription, "Endpoint")?.Value : null;
-        return new(address ?? $"a subscriber by {protocol}", arn.StartsWith("arn:", StringComparison.Ordinal));
+        return new(address ?? $"a subscriber with protocol {protocol}", arn.StartsWith("arn:", StringComparison.Ordinal));
     }
 }

@@ -6,8 +6,8 @@ using Quorum.Clients.Internet;
 namespace Quorum.Clients.Aws;
 
 /// <summary>
-/// Wraps the SDK's default credentials. Each provider fails with an exception of its own, which looks like a lost
-/// connection or a missing right. Here they all become a <see cref="NoCredentialsException"/>.
+/// Wraps the SDK's default credentials and turns their failures into a <see cref="NoCredentialsException"/>. Each credential provider
+/// throws a different exception, which could be mistaken for a lost connection or a missing permission.
 /// </summary>
 internal sealed class UserCredentials : AWSCredentials
 {
@@ -15,7 +15,7 @@ internal sealed class UserCredentials : AWSCredentials
 
     public override async Task<ImmutableCredentials> GetCredentialsAsync()
     {
-        // The SDK makes clients of its own to log in by SSO or to assume a role. Only this setting reaches them.
+        // The SDK creates internal clients for SSO and for assuming a role. Only this global setting can configure them.
         AWSConfigs.HttpClientFactory ??= new SdkHttp();
 
         try
@@ -28,7 +28,7 @@ internal sealed class UserCredentials : AWSCredentials
         {
             throw tls;
         }
-        // A network that failed while credentials were renewed is no reason to log in again.
+        // A network failure while credentials are renewed is not wrapped, because logging in again would not fix it.
         catch (Exception failure) when (failure is not (OperationCanceledException or HttpRequestException))
         {
             throw new NoCredentialsException(failure);

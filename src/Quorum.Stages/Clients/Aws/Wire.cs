@@ -2,16 +2,18 @@ using Quorum.Foundation;
 
 namespace Quorum.Clients.Aws;
 
-/// <summary>The last handler of a client. A rehearsal puts its own there, so that it needs no sockets.</summary>
+/// <summary>Provides the innermost handler of an HTTP client. A rehearsal substitutes its own handler to run without sockets.</summary>
 internal static class Wire
 {
-    /// <summary>Gets the CAs that the client trusts, as PEM. It is null except in a rehearsal's own process.</summary>
+    /// <summary>Creates a rehearsal's handler from the trusted CA certificates in PEM format. Null outside a rehearsal's process.</summary>
     public static Func<string?, HttpMessageHandler>? Rehearsed { get; set; }
 
-    /// <summary>Times the pauses between calls to AWS. A rehearsal in virtual time sets its own.</summary>
+    /// <summary>The clock for the delays between AWS calls. A rehearsal replaces it with a virtual clock.</summary>
     public static IClock Clock { get; set; } = SystemClock.Instance;
 
-    /// <summary>An <c>HttpClient</c> knows only the real clock, so in virtual time it gets no limit.</summary>
+    /// <summary>
+    /// Returns the timeout for an <c>HttpClient</c>. In a rehearsal it is infinite, because the client cannot use virtual time.
+    /// </summary>
     public static TimeSpan Limit(TimeSpan real) => Rehearsed is null ? real : Timeout.InfiniteTimeSpan;
 
     public static HttpMessageHandler Through(HttpMessageHandler sockets, string? caPem = null) =>

@@ -6,7 +6,7 @@ using Amazon.SimpleSystemsManagement.Model;
 
 namespace Quorum.Clients.Changes;
 
-/// <summary>Announces the writes of an AWS client. A call that is not known to be harmless counts as one.</summary>
+/// <summary>Notifies the runner before an AWS client sends a write. Any call that is not known to be harmless counts as a write.</summary>
 internal sealed class AwsChanges(ChangeWatch watch) : PipelineHandler
 {
     private static readonly string[] Reading = ["Describe", "Get", "BatchGet", "BatchCheck", "List", "Filter"];
@@ -26,10 +26,10 @@ internal sealed class AwsChanges(ChangeWatch watch) : PipelineHandler
         PutParameterRequest put => OfParameter(put.Name),
         DeleteParameterRequest delete => OfParameter(delete.Name),
 
-        // Sessions and commands only carry requests to Elasticsearch, and those are announced by themselves.
+        // SSM sessions and commands only carry requests to Elasticsearch. The Elasticsearch client reports those requests itself.
         AmazonSimpleSystemsManagementRequest => Change.None,
 
-        // A task outside a service pulls an image, or empties the volume of a slot that was stopped before.
+        // A standalone ECS task only pulls an image, or wipes the volume of a slot that is already stopped.
         RegisterTaskDefinitionRequest or StartTaskRequest => Change.Prepares,
         _ when request.GetType().Namespace == typeof(Amazon.ECR.Model.PutImageRequest).Namespace => Change.Prepares,
         _ => Change.Lasts,

@@ -5,20 +5,20 @@ internal enum Change
 {
     None,
 
-    /// <summary>It makes something that the cluster does not use yet: an image, a revision, a snapshot.</summary>
+    /// <summary>The call creates something that the cluster does not use yet: an image, a revision or a snapshot.</summary>
     Prepares,
 
-    /// <summary>The cluster, its secrets or its infrastructure are different afterwards.</summary>
+    /// <summary>The call changes the cluster, its secrets or its infrastructure.</summary>
     Lasts,
 }
 
 /// <summary>
-/// Every client of a run announces its writes here, and sends them only when the listener has returned. So the runner
-/// can record a command before its first change, without the command's help.
+/// Lets the runner record any command automatically before the command's first change. Every client reports each write here, and sends the
+/// write only after the listener has returned.
 /// </summary>
 internal sealed class ChangeWatch
 {
-    /// <summary>It is null while no command changes the cluster. Several calls may reach it at once.</summary>
+    /// <summary>Called before each write, possibly concurrently. Null while no command is changing the cluster.</summary>
     public Func<Change, Task>? Listener { get; set; }
 
     public Task AnnounceAsync(Change change) =>

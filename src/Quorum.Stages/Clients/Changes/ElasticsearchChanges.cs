@@ -1,11 +1,11 @@
 namespace Quorum.Clients.Changes;
 
 /// <summary>
-/// Announces the writes of an Elasticsearch client. A call that is not known to be harmless counts as one.
+/// Notifies the runner before an Elasticsearch client sends a write. Any call that is not known to be harmless counts as a write.
 /// </summary>
 internal sealed class ElasticsearchChanges(ChangeWatch watch) : DelegatingHandler
 {
-    /// <summary>These APIs change nothing that a person could notice, although they are not called with GET.</summary>
+    /// <summary>APIs that make no visible change, although they are not called with GET.</summary>
     private static readonly string[] Harmless =
     [
         "_analyze", "_count", "_flush", "_has_privileges", "_mget", "_pit", "_query", "_refresh", "_search",

@@ -18,7 +18,7 @@ internal static class RecordName
     public const string TlsState = "/tls/state";
     public const string UnderWay = "/roll/under-way";
 
-    /// <summary>These only tell about runs, so to write them changes nothing of the cluster.</summary>
+    /// <summary>Records that only describe Quorum's runs. Writing them does not count as a change to the cluster.</summary>
     private static readonly string[] Bookkeeping = [Deployed, DeployedCommit, Lock, Stack, UnderWay];
 
     public static bool IsBookkeeping(string parameter) =>

@@ -6,15 +6,16 @@ internal static class AcceptHeader
     private const string Json = "application/json";
     private const string JsonOfVersion8 = "application/vnd.elasticsearch+json; compatible-with=8";
 
-    /// <summary>
-    /// Before 9.2, only <c>local=true</c> gets a node's own cluster state. Later versions always answer with that
-    /// state, and log the parameter as critical, except in a request for the API of version 8. One request must suit
-    /// both, because an upgrade mixes them. Version 7.17 takes the header for plain JSON.
-    /// </summary>
+    /// <summary>Returns the version 8 compatibility header for a read of a node's local cluster state, and plain JSON otherwise.</summary>
+    /// <remarks>
+    /// Before 9.2, that read needs <c>local=true</c>. Later versions log the parameter as a critical deprecation, unless the request has
+    /// the compatibility header. The same request must work on both, because a cluster has mixed versions during an upgrade. Version 7.17
+    /// treats the header as plain JSON.
+    /// </remarks>
     /// <param name="path">Path and query.</param>
     public static string For(string path) => AsksForOwnState(path) ? JsonOfVersion8 : Json;
 
-    /// <summary>Tells whether a request has the header for the API of version 8.</summary>
+    /// <summary>Returns whether a request has the version 8 compatibility header.</summary>
     public static bool AsksForVersion8(HttpRequestMessage request) =>
         request.Headers.Accept.ToString() == JsonOfVersion8;
 

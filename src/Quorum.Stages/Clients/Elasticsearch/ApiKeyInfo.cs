@@ -4,7 +4,7 @@ namespace Quorum.Clients.Elasticsearch;
 
 /// <summary>An API key as the cluster lists it: without its secret.</summary>
 /// <param name="Username">The key's owner, who may have been deleted long ago.</param>
-/// <param name="Creation">The time in milliseconds since 1970. The expiration has the same unit.</param>
+/// <param name="Creation">The creation time in epoch milliseconds. The expiration uses the same unit.</param>
 internal sealed record ApiKeyInfo(
     string Id,
     string Username,

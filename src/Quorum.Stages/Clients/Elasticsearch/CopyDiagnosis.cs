@@ -1,8 +1,8 @@
 namespace Quorum.Clients.Elasticsearch;
 
-/// <summary>Why a copy of a shard has no node.</summary>
+/// <summary>The reason why a shard copy is unassigned.</summary>
 /// <param name="IsLost">No node has the shard's data.</param>
-/// <param name="Why">Elasticsearch's most telling reason.</param>
-/// <param name="IsGivenUp">It has failed so often that Elasticsearch no longer retries.</param>
-/// <param name="MostCopies">The number of nodes in its tier, if each of them has a copy already. Otherwise null.</param>
+/// <param name="Why">The most informative of Elasticsearch's explanations.</param>
+/// <param name="IsGivenUp">Allocation has failed so often that Elasticsearch no longer retries.</param>
+/// <param name="MostCopies">The number of nodes in the shard's tier if they all have a copy already, and otherwise null.</param>
 internal sealed record CopyDiagnosis(bool IsLost, string Why, bool IsGivenUp, int? MostCopies);

@@ -2,13 +2,13 @@ using Quorum.Elasticsearch;
 
 namespace Quorum.Clients.Elasticsearch;
 
-/// <summary>The bytes that a node copies in a second for all its recoveries and restores together, as Elasticsearch decides it.</summary>
+/// <summary>Calculates the rate limit, in bytes per second, that Elasticsearch applies to all recoveries and restores on a node.</summary>
 internal static class CopyRate
 {
     public const string Setting = "indices.recovery.max_bytes_per_sec";
     public const long Default = 40L << 20;
 
-    /// <summary>Elasticsearch leaves the rest of a node's bandwidth to clients.</summary>
+    /// <summary>The fraction of a node's bandwidth that Elasticsearch uses for recoveries. The rest is left for clients.</summary>
     private const double Share = 0.4;
 
     private static readonly string[] Bandwidths =

@@ -2,8 +2,8 @@ using System.Globalization;
 
 namespace Quorum.Elasticsearch;
 
-/// <summary>The limit above which a node gets no new copies: either a share of the disk in use, or bytes that must stay free.</summary>
-/// <param name="Headroom">With a share: so many free bytes are enough, however large the disk is (since 8.5).</param>
+/// <summary>The disk watermark above which a node receives no new shards, as either a used fraction or a minimum of free bytes.</summary>
+/// <param name="Headroom">The <c>max_headroom</c> setting (since 8.5), which caps the free bytes that a fraction requires.</param>
 public sealed record DiskWatermark(double UsedShare, double? FreeBytes = null, double? Headroom = null)
 {
     public const string LowSetting = "cluster.routing.allocation.disk.watermark.low";
@@ -16,7 +16,7 @@ public sealed record DiskWatermark(double UsedShare, double? FreeBytes = null, d
     private static readonly (string Prefix, double Bytes)[] Units =
         [("p", 1L << 50), ("t", 1L << 40), ("g", 1L << 30), ("m", 1L << 20), ("k", 1L << 10), ("", 1)];
 
-    /// <summary>The low watermark in force; the default share when the settings are not known.</summary>
+    /// <summary>Returns the effective low watermark, or the default if the settings are unknown.</summary>
     public static DiskWatermark Low(ClusterSettings? settings)
     {
         var headroom = settings?.Effective(HeadroomSetting);
@@ -34,13 +34,13 @@ public sealed record DiskWatermark(double UsedShare, double? FreeBytes = null, d
 
     public bool IsReachedOn(NodeStats node) => node.DiskUsedPercent / 100 >= ShareOn(node);
 
-    /// <summary>The limit as a share in use of this node's disk.</summary>
+    /// <summary>Returns the watermark as a used fraction of this node's disk.</summary>
     public double ShareOn(NodeStats? node) =>
         node?.DiskTotalBytes is not (> 0 and var total) ? UsedShare
         : FreeBytes is { } free ? Math.Max(0, 1 - (free / total))
         : Math.Max(UsedShare, 1 - ((Headroom ?? total) / total));
 
-    /// <summary>Null for <c>-1</c>, which means no limit.</summary>
+    /// <summary>Parses a byte size. Returns null for <c>-1</c>, which means no limit.</summary>
     internal static double? Bytes(string text) =>
         Units.Select(unit => (Number(text, unit.Prefix + "b") ?? Number(text, unit.Prefix)) * unit.Bytes).FirstOrDefault(size => size >= 0);
 

@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 
 namespace Quorum.Clients.Elasticsearch;
 
-/// <summary>What is read of each document beside its id.</summary>
+/// <summary>The fields to read for each document, in addition to its id.</summary>
 internal enum DocumentPart
 {
     Source,
@@ -13,8 +13,8 @@ internal enum DocumentPart
     VersionAndSourceWithVectors,
 }
 
-/// <summary>Asks for all documents of an index.</summary>
-/// <param name="Shards">Null means all.</param>
+/// <summary>A search for all documents of an index.</summary>
+/// <param name="Shards">The shards to search, or null for all shards.</param>
 internal sealed record DocumentQuery(string Index, DocumentPart Part = DocumentPart.Source, int[]? Shards = null)
 {
     public static string Preference(IEnumerable<int> shards) => $"preference={Uri.EscapeDataString($"_shards:{string.Join(',', shards)}")}";

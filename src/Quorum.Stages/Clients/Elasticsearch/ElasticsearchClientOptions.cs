@@ -1,17 +1,17 @@
 namespace Quorum.Elasticsearch;
 
-/// <summary>Limits of every call.</summary>
+/// <summary>The timeouts and limits that apply to every Elasticsearch call.</summary>
 public sealed record ElasticsearchClientOptions
 {
-    /// <summary>Limit for one attempt. Calls that make Elasticsearch wait add that time.</summary>
+    /// <summary>The timeout of one attempt. If a call asks Elasticsearch to wait, that waiting time is added.</summary>
     public TimeSpan AttemptTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>How many times a repeatable call tries every node.</summary>
+    /// <summary>The number of rounds for a call that may be retried. Each round tries every node once.</summary>
     public int Rounds { get; init; } = 2;
 
-    /// <summary>Pause between two rounds; an election takes about a second.</summary>
+    /// <summary>The pause between two rounds of retries. It allows for a master election, which takes about a second.</summary>
     public TimeSpan RoundPause { get; init; } = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>Largest answer in bytes. <c>_cat/shards</c> with 50,000 copies has about 10 MiB.</summary>
+    /// <summary>The maximum response size in bytes. For comparison, <c>_cat/shards</c> returns about 10 MiB for 50,000 copies.</summary>
     public int MaxAnswerBytes { get; init; } = 64 * 1024 * 1024;
 }

@@ -15,7 +15,7 @@ internal sealed class ElasticsearchTransport(
     HttpMessageInvoker http, IReadOnlyList<Uri> nodes, ElasticsearchClientOptions options, IClock clock)
 {
     internal IReadOnlyList<Uri> Nodes { get; } =
-        nodes.Count > 0 ? nodes : throw new ArgumentException("At least one node address.", nameof(nodes));
+        nodes.Count > 0 ? nodes : throw new ArgumentException("At least one node address is required.", nameof(nodes));
 
     internal TimeSpan AttemptTimeout => options.AttemptTimeout;
 
@@ -214,7 +214,7 @@ internal sealed record ElasticsearchAnswer(string Call, Uri Node, HttpStatusCode
     internal ElasticsearchException Unreadable(Exception inner) =>
         new(
             Call, Node, Status, ElasticsearchException.TypeUnreadable,
-            $"not the expected JSON ({inner.Message}); it begins: {Beginning()}", inner);
+            $"the response is not the expected JSON ({inner.Message}); it begins: {Beginning()}", inner);
 
     private static string? CauseOf(JsonElement error) =>
         error.TryGetProperty("caused_by", out var cause) && cause.ValueKind == JsonValueKind.Object

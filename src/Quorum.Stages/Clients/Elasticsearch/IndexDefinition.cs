@@ -2,12 +2,12 @@ using System.Text.Json.Nodes;
 
 namespace Quorum.Clients.Elasticsearch;
 
-/// <summary>An index's mappings and flat settings, in the form in which Elasticsearch takes them back.</summary>
+/// <summary>An index's mappings and flat settings, in a format that can be sent back to Elasticsearch.</summary>
 internal sealed record IndexDefinition(JsonObject Mappings, JsonObject Settings)
 {
     public string? Uuid => this["index.uuid"];
 
-    /// <summary>Elasticsearch gives this a new value whenever it restores a snapshot onto the index.</summary>
+    /// <summary>The history UUID, which changes whenever a snapshot is restored over the index.</summary>
     public string? History => this["index.history.uuid"];
 
     public bool IsClosed => this["index.verified_before_close"] == "true";
@@ -19,18 +19,18 @@ internal sealed record IndexDefinition(JsonObject Mappings, JsonObject Settings)
 }
 
 /// <summary>
-/// Restores one index without the snapshot's aliases. If the target is a closed index, it keeps its own.
+/// A request to restore one index without the snapshot's aliases. An overwritten closed index keeps its existing aliases.
 /// </summary>
-/// <param name="Settings">These replace the snapshot's.</param>
-/// <param name="Ignored">The snapshot's settings that are left out. They may contain <c>*</c>.</param>
+/// <param name="Settings">Index settings that override the settings in the snapshot.</param>
+/// <param name="Ignored">The names of settings that are not restored. They may contain <c>*</c>.</param>
 internal sealed record IndexOrder(string Name, string As, JsonObject Settings, IReadOnlyList<string> Ignored)
 {
-    /// <summary>A shard that the snapshot lacks starts empty.</summary>
+    /// <summary>If true, a shard that is missing from the snapshot is restored as an empty shard.</summary>
     public bool IsPartial { get; init; }
 }
 
-/// <summary>What Elasticsearch has found of a shard that has no primary.</summary>
+/// <summary>The result of Elasticsearch's search for copies of a shard whose primary is unassigned.</summary>
 /// <param name="IsLost">No node has a current copy.</param>
-/// <param name="IsUndecided">Elasticsearch is still asking the nodes, or is about to start the shard.</param>
-/// <param name="OutdatedOn">A node with a readable copy that has missed writes; null when there is none.</param>
+/// <param name="IsUndecided">Elasticsearch is still querying the nodes, or is about to start the shard.</param>
+/// <param name="OutdatedOn">A node with a readable but stale copy, or null if there is none.</param>
 internal sealed record ShardSearch(int Shard, bool IsLost, bool IsUndecided, string? OutdatedOn, string Why);

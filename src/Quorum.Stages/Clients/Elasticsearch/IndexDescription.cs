@@ -3,7 +3,7 @@ using Quorum.Elasticsearch;
 
 namespace Quorum.Clients.Elasticsearch;
 
-/// <summary>All that a cluster says about an index, apart from its documents.</summary>
+/// <summary>The mappings, settings and aliases of an index.</summary>
 /// <param name="Aliases">The options of each alias, by its name.</param>
 internal sealed record IndexDescription(string Name, IndexDefinition Definition, JsonObject Aliases)
 {

@@ -7,8 +7,8 @@ using Quorum.Rollout.Observing;
 namespace Quorum.Clients.Elasticsearch;
 
 /// <summary>
-/// Finds a node that may speak for the cluster. A node that has not joined answers many calls too: with itself as the
-/// only node, or with 401.
+/// Finds a node that has joined the cluster. A node that has not joined gives misleading responses: it lists itself as the only node, or
+/// returns 401.
 /// </summary>
 internal sealed class MemberFinder(ElasticsearchTransport transport, IClock clock)
 {
@@ -19,15 +19,16 @@ internal sealed class MemberFinder(ElasticsearchTransport transport, IClock cloc
     private Task<NodeSurvey>? _survey;
     private DateTimeOffset _surveyedAt;
 
-    /// <summary>The member that was found last; null before the first.</summary>
+    /// <summary>The most recently found cluster member, or null if none has been found yet.</summary>
     public NodeAnswer? Last { get; private set; }
 
     private int Count => transport.Nodes.Count;
 
     /// <summary>
-    /// Returns a survey that calls share. One that found a member is kept for a while, or until that member is doubted.
+    /// Returns a survey of the nodes, which concurrent calls share. A survey that found a cluster member is cached for a short time, or
+    /// until a request to that member fails.
     /// </summary>
-    /// <param name="doubted">A node whose answer was of no use.</param>
+    /// <param name="doubted">A node that has just failed to give a usable response.</param>
     public Task<NodeSurvey> FindAsync(int? doubted, CancellationToken cancellation)
     {
         lock (_lock)
@@ -40,15 +41,15 @@ internal sealed class MemberFinder(ElasticsearchTransport transport, IClock cloc
 
             _surveyedAt = clock.Now;
 
-            // The first node gets a head start, because in a healthy cluster its answer settles the survey.
+            // The first node is queried ahead of the others, because in a healthy cluster one response is enough.
             _survey = SurveyAsync(doubted, transport.ShortTime / 4, CancellationToken.None);
             return _survey.WaitAsync(cancellation);
         }
     }
 
-    /// <summary>Asks the nodes anew, and waits for none of them for long.</summary>
-    /// <param name="doubted">A node whose answer was of no use. It is asked last.</param>
-    /// <param name="headStart">How long the first node is the only one that is asked.</param>
+    /// <summary>Queries the nodes with a short timeout, bypassing the cached survey.</summary>
+    /// <param name="doubted">A node that has just failed to give a usable response. It is queried last.</param>
+    /// <param name="headStart">How long to wait for the first node before querying the others.</param>
     public async Task<NodeSurvey> SurveyAsync(int? doubted, TimeSpan headStart, CancellationToken cancellation)
     {
         using var timeout = new CancellationTokenSource(transport.ShortTime, clock.Timers());
@@ -96,7 +97,7 @@ internal sealed class MemberFinder(ElasticsearchTransport transport, IClock cloc
         }
     }
 
-    /// <summary>Makes the exception for a survey that says <see cref="NodeSurvey.RefusesLogin"/>.</summary>
+    /// <summary>Creates the exception for a survey in which <see cref="NodeSurvey.RefusesLogin"/> is true.</summary>
     public ElasticsearchException Refusal(string call, NodeSurvey survey)
     {
         var refusing = survey.Answers.Where(answer => answer.RefusesLogin).ToList();
@@ -105,7 +106,7 @@ internal sealed class MemberFinder(ElasticsearchTransport transport, IClock cloc
             $"unable to authenticate on {refusing.Count} of {Count} nodes");
     }
 
-    /// <summary>Keeps the survey, because by RunCommand another one would cost the next call a second or two.</summary>
+    /// <summary>Caches the survey if requests use RunCommand, where a new survey would delay the next call by a second or two.</summary>
     private void KeepForRunCommand(NodeSurvey survey)
     {
         lock (_lock)
@@ -135,11 +136,11 @@ internal sealed class MemberFinder(ElasticsearchTransport transport, IClock cloc
         }
         catch (JsonException)
         {
-            return new(node) { Trouble = $"{address.Authority} does not answer as Elasticsearch does" };
+            return new(node) { Trouble = $"the response from {address.Authority} is not a valid Elasticsearch response" };
         }
         catch (OperationCanceledException)
         {
-            return new(node) { Trouble = $"{address.Authority} does not answer in time" };
+            return new(node) { Trouble = $"{address.Authority} did not respond in time" };
         }
     }
 

@@ -1,6 +1,6 @@
 namespace Quorum.Clients.Elasticsearch;
 
-/// <summary>An API key with its secret, which Elasticsearch tells only once.</summary>
+/// <summary>A new API key with its secret, which Elasticsearch returns only once.</summary>
 internal sealed record NewApiKey(string Id, string ApiKey)
 {
     /// <summary>Leaves out the secret, so that no log can show it.</summary>

@@ -1,15 +1,17 @@
 namespace Quorum.Clients.Elasticsearch;
 
-/// <summary>Sizes pages in bytes. Elasticsearch counts a page in items, and a document or a snapshot may have megabytes.</summary>
+/// <summary>
+/// Chooses the number of items per page from their size in bytes, because one document or snapshot can be several megabytes.
+/// </summary>
 internal static class PageSize
 {
-    /// <summary>A page that is larger is asked for again in smaller ones, unless it has only one item.</summary>
+    /// <summary>The maximum size of a page with several items. A larger page is requested again with fewer items.</summary>
     public const int MostBytes = 8 * UsualBytes;
 
-    /// <summary>A tunnel carries this in about a second.</summary>
+    /// <summary>The target page size, which a tunnel transfers in about a second.</summary>
     private const int UsualBytes = 1 << 20;
 
-    /// <summary>Returns how many items fit into a page, if they are like those of this answer.</summary>
+    /// <summary>Returns how many items fit into a page, based on the average item size in an earlier response.</summary>
     public static int Fitting(int items, long bytes, int most) => (int)Math.Clamp(UsualBytes * (long)items / Math.Max(1, bytes), 1, most);
 
     /// <summary>Returns the size to try after a page was too large.</summary>

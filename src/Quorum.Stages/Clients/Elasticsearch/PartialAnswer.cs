@@ -3,8 +3,8 @@ using System.Text.Json;
 namespace Quorum.Clients.Elasticsearch;
 
 /// <summary>
-/// Elasticsearch answers 200 also when some nodes or shards did not take part, and says so only in a field of the body.
-/// This class knows those fields. The transport asks it about every answer.
+/// Detects partial responses. Elasticsearch returns 200 even if some nodes or shards failed, and reports the failures only in fields of the
+/// body. The transport checks every response for these fields.
 /// </summary>
 internal static class PartialAnswer
 {
@@ -13,25 +13,25 @@ internal static class PartialAnswer
     public const string Errors = "errors";
     public const string ErrorCount = "error_count";
 
-    /// <summary>Maps a top-level field to a function that tells from its value what is missing, if anything.</summary>
+    /// <summary>Maps each top-level field to a function that describes the failure in its value, or returns null.</summary>
     private static readonly Dictionary<string, Func<JsonElement, string?>> Fields = new(StringComparer.Ordinal)
     {
         ["_nodes"] = FailedNodes,
         ["nodes_credentials"] = value => FailedNodes(Child(value, "_nodes")),
         [Shards] = FailedShards,
         ["reload_analyzers_details"] = value => FailedShards(Child(value, Shards)) is { } failed ? $"{failed} to load the synonyms" : null,
-        [TimedOut] = When(JsonValueKind.True, "its time ran out"),
-        ["terminated_early"] = When(JsonValueKind.True, "it was ended early"),
+        [TimedOut] = When(JsonValueKind.True, "the request timed out"),
+        ["terminated_early"] = When(JsonValueKind.True, "the request was terminated early"),
         ["acknowledged"] = When(JsonValueKind.False, "not every node confirmed the change in time"),
-        [Errors] = When(JsonValueKind.True, "some of its items failed"),
-        [ErrorCount] = value => Number(value) > 0 ? $"{Number(value)} of its items failed" : null,
+        [Errors] = When(JsonValueKind.True, "some of the items failed"),
+        [ErrorCount] = value => Number(value) > 0 ? $"{Number(value)} of the items failed" : null,
         ["failures"] = value => CountFailures(value, "items"),
         ["node_failures"] = value => CountFailures(value, "nodes"),
         ["task_failures"] = value => CountFailures(value, "tasks"),
     };
 
-    /// <param name="readByCaller">Fields that the caller judges by itself.</param>
-    /// <returns>What the answer lacks; null when it is whole, or is no JSON object.</returns>
+    /// <param name="readByCaller">Fields to ignore because the caller checks them itself.</param>
+    /// <returns>A description of what is missing, or null if the response is complete or is not a JSON object.</returns>
     public static string? WhatIsMissing(ReadOnlySpan<byte> answer, IReadOnlyList<string> readByCaller)
     {
         try
@@ -40,12 +40,12 @@ internal static class PartialAnswer
         }
         catch (Exception unreadable) when (unreadable is JsonException or InvalidOperationException)
         {
-            // Whoever needs the body reports that it cannot be read.
+            // Invalid JSON is reported later, by the caller that parses the body.
             return null;
         }
     }
 
-    /// <summary>Skips all other fields, because a cluster state can have many megabytes.</summary>
+    /// <summary>Parses only the fields that report failures, because a response such as the cluster state can be many megabytes.</summary>
     private static string? Scan(ReadOnlySpan<byte> answer, IReadOnlyList<string> readByCaller)
     {
         // Mappings and documents can be nested deeper than the reader's default allows.
@@ -84,13 +84,14 @@ internal static class PartialAnswer
         return $"{count}: {Child(cause, "type")}: {Child(cause, "reason")}";
     }
 
-    /// <summary>The shards' reasons are left out, because they may quote a document.</summary>
+    /// <summary>Reports how many shards failed. The failure reasons are omitted because they may quote a document.</summary>
     private static string? FailedShards(JsonElement header)
     {
         var total = Number(Child(header, "total"));
         var failed = Number(Child(header, "failed"));
 
-        // A search counts shards, and each must answer. Other calls count copies, of which some may have no node.
+        // In a search, every shard in "total" must succeed. In other calls, "total" also counts unassigned copies, so fewer successes are
+        // normal.
         var isSearch = Child(header, "skipped").ValueKind == JsonValueKind.Number;
         if (isSearch) failed = Math.Max(failed, total - Number(Child(header, "successful")));
 
@@ -98,7 +99,7 @@ internal static class PartialAnswer
     }
 
     private static string? CountFailures(JsonElement failures, string what) =>
-        Length(failures) > 0 ? $"{Length(failures)} of its {what} failed" : null;
+        Length(failures) > 0 ? $"{Length(failures)} of the {what} failed" : null;
 
     private static JsonElement Child(JsonElement parent, string name) =>
         parent.ValueKind == JsonValueKind.Object && parent.TryGetProperty(name, out var child) ? child : default;

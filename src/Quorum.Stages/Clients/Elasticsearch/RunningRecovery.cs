@@ -1,7 +1,7 @@
 namespace Quorum.Clients.Elasticsearch;
 
-/// <summary>A copy that is being built or moved. It gets files first, and then the operations that it has missed.</summary>
-/// <param name="Bytes">Those of the files that it lacks.</param>
+/// <summary>A shard recovery or relocation in progress. It copies files first, and then replays missed operations.</summary>
+/// <param name="Bytes">The total size of the files that must be copied.</param>
 internal sealed record RunningRecovery(string Index, int Shard, long BytesRecovered, long TranslogOpsRecovered, long Bytes = 0)
 {
     public string ShardName => $"[{Index}][{Shard}]";

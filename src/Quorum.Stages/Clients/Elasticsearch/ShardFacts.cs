@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace Quorum.Clients.Elasticsearch;
 
-/// <summary>What a copy of a shard holds. The numbers are null while it is closed or has not started.</summary>
+/// <summary>The statistics of a shard copy. They are null while the copy is closed or has not started.</summary>
 /// <param name="LastWrite">The highest sequence number. Each write and delete raises it, and a restore keeps it.</param>
 internal sealed record ShardFacts(
     string Index,
@@ -15,6 +15,6 @@ internal sealed record ShardFacts(
     public bool IsBlank => LastWrite is null;
 }
 
-/// <summary>Where a copy got its files. Elasticsearch forgets it when the copy moves or restarts.</summary>
+/// <summary>The recovery source of a shard copy. Elasticsearch discards this information when the copy moves or restarts.</summary>
 /// <param name="BytesTotal">The size of all its files, including those that the node had already.</param>
 internal sealed record ShardOrigin(string Index, int Shard, string Type, string Snapshot, long BytesTotal, long BytesRecovered);

@@ -32,9 +32,9 @@ public sealed record UpgradeObstacles(
                 .. (assistant ?? []).Where(each => !IsJudged(each.Where, each.Message))
                     .Select(each => new UpgradeObstacle($"{each.Where}: {each.Message}", each.Url)),
                 .. (features ?? []).Select(feature => new UpgradeObstacle(
-                    $"the system indices of {feature} are too old", "POST /_migration/system_features migrates them")),
+                    $"the system indices of {feature} are too old", "migrate the system indices: POST /_migration/system_features")),
             ],
-            assistant is null || features is null ? "this Elasticsearch has no Upgrade Assistant to ask" : null);
+            assistant is null || features is null ? "this cluster has no Upgrade Assistant API, so its checks were skipped" : null);
 
         // Whether an index is too old is for the server's rule to say.
         bool IsJudged(string index, string message) =>
@@ -46,10 +46,10 @@ public sealed record UpgradeObstacles(
     /// </summary>
     private static UpgradeObstacle? AgainstOld(IndexSettings index, int major)
     {
-        const string reindex = "reindex or delete each", assistant = "Kibana's Upgrade Assistant does it too";
+        const string reindex = "reindex or delete each index", assistant = "you can also use Kibana's Upgrade Assistant";
         const string block = "make it read-only: PUT /<index>/_block/write (on 8.18 or later)";
         var (name, made) = (index.Name, MajorOf(index));
-        var what = $"index {name} was made by {made}.x, and {major}.x starts with none of those";
+        var what = $"index {name} was created by Elasticsearch {made}.x, and {major}.x nodes cannot start with {made}.x indices";
         if (major < ReadsOlderIndices || made < major - 2) return new(what, $"{reindex}; {assistant}");
 
         var isArchive = Major(index.All[Created]) < major - 2;
@@ -60,7 +60,7 @@ public sealed record UpgradeObstacles(
         {
             return new(
                 $"{what} that follow another cluster",
-                $"follow a reindexed leader instead, or end the replication for good: POST /{name}/_ccr/pause_follow, "
+                $"follow a reindexed leader instead, or stop the replication permanently: POST /{name}/_ccr/pause_follow, "
                     + $"POST /{name}/_close, POST /{name}/_ccr/unfollow, POST /{name}/_open, then {block}");
         }
         var isBlocked = index.IsOn("index.blocks.write") || index.IsOn("index.blocks.read_only");

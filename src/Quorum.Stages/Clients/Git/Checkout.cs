@@ -7,36 +7,37 @@ using Quorum.Foundation;
 
 namespace Quorum.Clients.Git;
 
-/// <summary>Asks git about the repository that a run was started in. It changes nothing.</summary>
+/// <summary>Runs read-only git commands in the repository where Quorum was started.</summary>
 internal sealed class Checkout(string root)
 {
-    /// <summary>A search through the history looks at this many of the commits that changed the cluster's files.</summary>
+    /// <summary>The maximum number of commits to search. Only commits that changed the cluster's files count.</summary>
     private const int MostCommits = 50;
 
     /// <summary>Windows limits the length of a command line.</summary>
     private const int MostPathsInACall = 100;
 
-    /// <summary>Only these folders go into a deployment. Other teams may have others in the same repository.</summary>
+    /// <summary>The folders that affect a deployment. Other folders in the repository may belong to other teams.</summary>
     private static readonly string[] OwnFolders = [".nuke", "build", "cluster", "images", "infra"];
 
-    /// <summary>Returns the full id of HEAD, or null without git, a repository or a commit.</summary>
+    /// <summary>Returns the full id of HEAD, or null if git is not installed or there is no repository or commit.</summary>
     public string? Head() => Ask("rev-parse", "--verify", "--quiet", "HEAD");
 
-    /// <summary>Says whether the cluster's own files differ from HEAD. A new file counts, unless it is ignored.</summary>
+    /// <summary>Returns whether the cluster's files differ from HEAD. Untracked files count unless git ignores them.</summary>
     public bool IsDirty() => Ask(["--no-optional-locks", "status", "--porcelain", "--", .. OwnFolders]) is { Length: > 0 };
 
-    /// <summary>Says whether this clone lacks older commits, as the one of a CI job usually does.</summary>
+    /// <summary>Returns whether this is a shallow clone, as is usual in a CI job.</summary>
     public bool IsShallow() => Ask("rev-parse", "--is-shallow-repository") == "true";
 
-    /// <summary>
-    /// Says whether HEAD is this commit or follows it. It is false for a commit that the clone lacks.
-    /// </summary>
+    /// <summary>Returns whether the commit is HEAD or an ancestor of HEAD. Returns false if the clone lacks the commit.</summary>
     public bool Contains(string commit) => IsId(commit) && IsAncestor(commit, "HEAD");
 
-    /// <summary>Says whether this commit is HEAD or follows it. It is false for a commit that the clone lacks.</summary>
+    /// <summary>Returns whether the commit is HEAD or a descendant of HEAD. Returns false if the clone lacks the commit.</summary>
     public bool LeadsTo(string commit) => IsId(commit) && IsAncestor("HEAD", commit);
 
-    /// <summary>Says whether a commit follows another one, or has the same files in a folder. It is false if one is missing.</summary>
+    /// <summary>
+    /// Returns whether the first commit descends from the second, or the folder is identical in both. Returns false if the clone lacks
+    /// either commit.
+    /// </summary>
     public bool HasChangesOf(string commit, string other, string folder) =>
         IsId(commit) && IsId(other) && (IsAncestor(other, commit) || Ask("diff", "--quiet", commit, other, "--", folder) is not null);
 
@@ -49,7 +50,9 @@ internal sealed class Checkout(string root)
     /// <summary>Counts the commits that <paramref name="to"/> has and <paramref name="from"/> lacks.</summary>
     public int Count(string from, string to) => (int)(Number(Ask("rev-list", "--count", $"{from}..{to}", "--")) ?? 0);
 
-    /// <summary>Returns the id of a branch's last commit: on origin, unless the local branch has that and more.</summary>
+    /// <summary>
+    /// Returns the id of a branch's latest commit. It prefers the branch on origin, unless the local branch is ahead of it.
+    /// </summary>
     public string? TipOf(string branch)
     {
         var local = Ask("rev-parse", "--verify", "--quiet", $"refs/heads/{branch}");
@@ -59,26 +62,32 @@ internal sealed class Checkout(string root)
         return IsAncestor(remote, local) ? local : remote;
     }
 
-    /// <summary>Returns the newest commit that HEAD shares with another one, or null when the clone shows none.</summary>
+    /// <summary>Returns the merge base of HEAD and the commit, or null if this clone has none.</summary>
     public string? ForkWith(string? commit) => commit is not null && IsId(commit) ? Ask("merge-base", "HEAD", commit) : null;
 
-    /// <summary>Returns the newest commit of HEAD that a branch has: on origin, or without an origin in this clone.</summary>
+    /// <summary>Returns the merge base of HEAD and the branch on origin. Falls back to the local branch.</summary>
     public string? ForkWithBranch(string branch) =>
         Ask("merge-base", "HEAD", $"refs/remotes/origin/{branch}") ?? Ask("merge-base", "HEAD", $"refs/heads/{branch}");
 
-    /// <summary>Says whether a branch or a tag leads to this commit. Other clones cannot get it otherwise.</summary>
+    /// <summary>Returns whether the commit is reachable from a branch or a tag. If it is not, other clones cannot fetch it.</summary>
     public bool IsReachable(string commit) => IsId(commit) && Ask("for-each-ref", "--count=1", "--contains", commit) is [_, ..];
 
-    /// <summary>Returns the commits of HEAD that have changed the cluster's files, the newest first.</summary>
-    /// <param name="after">Leaves this commit and its history out. Null goes back to the first commit.</param>
+    /// <summary>Returns the commits in HEAD's history that changed the cluster's files, newest first.</summary>
+    /// <param name="after">Excludes this commit and its ancestors. Null excludes nothing.</param>
     public string[] Changes(string? after) =>
         Lines(Ask(
             ["rev-list", "--full-history", $"--max-count={MostCommits}", after is null ? "HEAD" : $"{after}..HEAD", "--", .. OwnFolders]));
 
-    /// <summary>Returns a short hash of the cluster's files in a commit. A squash or a rebase that changes none of them keeps it.</summary>
+    /// <summary>
+    /// Returns a short hash of the cluster's files in a commit. The hash stays the same after a squash or rebase that does not change these
+    /// files.
+    /// </summary>
     public string FilesOf(string commit) => ShortHash.Of(Ask(["ls-tree", commit, "--", .. OwnFolders]) ?? commit);
 
-    /// <summary>Returns a hash of the uncommitted edits to the cluster's files. A commit of just these edits has the same.</summary>
+    /// <summary>
+    /// Returns a hash of the uncommitted edits to the cluster's files. The hash can later identify a commit that contains exactly these
+    /// edits.
+    /// </summary>
     public string Edits()
     {
         var untracked = Paths(["ls-files", "-z", "--others", "--exclude-standard", "--", .. OwnFolders]);
@@ -88,7 +97,7 @@ internal sealed class Checkout(string root)
         return ShortHash.Of(paths.Concat(blobs));
     }
 
-    /// <summary>Returns the same hash for the changes between two commits.</summary>
+    /// <summary>Returns a hash of the changes between two commits, which can be compared with the hash of uncommitted edits.</summary>
     public string EditsBetween(string from, string to)
     {
         var paths = ChangedBetween(from, to).Order(StringComparer.Ordinal).ToList();
@@ -97,17 +106,17 @@ internal sealed class Checkout(string root)
         return ShortHash.Of(paths.Concat(blobs));
     }
 
-    /// <summary>Returns a file as a commit has it, or null when that has none.</summary>
+    /// <summary>Returns the content of a file at a commit, or null if the commit does not contain the file.</summary>
     /// <param name="path">A full path in the checkout.</param>
     public string? Show(string commit, string path) => Ask("show", $"{commit}:./{Path.GetRelativePath(root, path).Replace('\\', '/')}");
 
-    /// <summary>Writes one of the cluster's folders, as a commit has it, into another place. The commit may lack it.</summary>
+    /// <summary>Extracts a folder from a commit into the target directory. Does nothing if the commit lacks the folder.</summary>
     public void Export(string commit, string folder, string target)
     {
         var archive = Path.Combine(target, $"{folder}.tar");
         if (Ask("archive", "--format=tar", $"--output={archive}", commit, "--", folder) is null) return;
 
-        // A link may lead out of the folder, and must not be followed to write.
+        // Only regular files are extracted, because writing through a link could change files outside the target directory.
         using var entries = new TarReader(File.OpenRead(archive));
         while (entries.GetNextEntry() is { } entry)
         {
@@ -119,10 +128,10 @@ internal sealed class Checkout(string root)
         }
     }
 
-    /// <summary>Returns the beginning of a commit's id, as people read it.</summary>
+    /// <summary>Abbreviates a commit id for display.</summary>
     public static string Short(string commit) => commit[..Math.Min(commit.Length, 8)];
 
-    /// <summary>Anything else could be taken for an option.</summary>
+    /// <summary>Accepts only hexadecimal text, so that git cannot mistake the value for an option.</summary>
     private static bool IsId(string text) => text.All(char.IsAsciiHexDigit);
 
     private static string[] Lines(string? text) => text?.Split('\n', StringSplitOptions.RemoveEmptyEntries) ?? [];
@@ -138,7 +147,7 @@ internal sealed class Checkout(string root)
     private bool IsAncestor(string earlier, string later) =>
         Ask("merge-base", "--is-ancestor", earlier, later) is not null;
 
-    /// <returns>What git has printed, or null when it failed or is not installed.</returns>
+    /// <returns>The output of git, or null if git failed or is not installed.</returns>
     private string? Ask(params string[] arguments)
     {
         var start = new ProcessStartInfo("git", arguments)
@@ -152,7 +161,7 @@ internal sealed class Checkout(string root)
         {
             using var git = Process.Start(start)!;
 
-            // Warnings must not fill their pipe. They get a thread of their own, because the pool may have none free.
+            // Drain stderr so that git does not block on a full pipe. A dedicated thread is used because the thread pool may be exhausted.
             var warnings = new Thread(() => git.StandardError.ReadToEnd());
             warnings.Start();
             var printed = git.StandardOutput.ReadToEnd();

@@ -7,14 +7,17 @@ using Quorum.Foundation;
 namespace Quorum.Clients.Internet;
 
 /// <summary>
-/// Trusts the CAs of <c>AWS_CA_BUNDLE</c> beside the machine's, and says why a certificate is refused. A company's proxy
-/// signs for every host with its own CA. The AWS CLI and Pulumi read the variable, but the SDK for .NET does not.
+/// Trusts the CAs in <c>AWS_CA_BUNDLE</c> in addition to the system's CAs, and explains why a certificate is rejected. This is needed
+/// behind a corporate proxy that intercepts TLS. The AWS CLI and Pulumi read the variable, but the SDK for .NET does not.
 /// </summary>
 internal sealed class CaBundle : DelegatingHandler
 {
     public const string Variable = "AWS_CA_BUNDLE";
 
-    /// <summary>Each refusal has these words. A check or a roll keeps only the message.</summary>
+    /// <summary>
+    /// The phrase that identifies an untrusted certificate error. Text is matched because checks and rolls keep only an exception's
+    /// message.
+    /// </summary>
     public const string Words = "has a certificate that this machine does not trust";
 
     private readonly string? _file;
@@ -25,13 +28,16 @@ internal sealed class CaBundle : DelegatingHandler
         sockets.SslOptions.RemoteCertificateValidationCallback = Accepts;
     }
 
-    /// <summary>The file that the variable names, or null.</summary>
+    /// <summary>The path in <c>AWS_CA_BUNDLE</c>, or null if the variable is not set.</summary>
     private static string? Given => Environment.GetEnvironmentVariable(Variable) is { Length: > 0 } file ? file : null;
 
-    /// <summary>Makes the last handler of a client for AWS or a registry. The cluster's clients trust its own CA alone.</summary>
+    /// <summary>
+    /// Creates the innermost HTTP handler for an AWS or registry client. Elasticsearch clients do not use it, because they trust only the
+    /// cluster's CA.
+    /// </summary>
     public static CaBundle Handler(SocketsHttpHandler? sockets = null) => new(sockets ?? new(), Given);
 
-    /// <returns>Null unless the error tells of a certificate that was refused here.</returns>
+    /// <returns>An exception with advice if the error is about an untrusted certificate, and otherwise null.</returns>
     public static StageException? Explain(Exception error)
     {
         if (!error.Message.Contains(Words, StringComparison.Ordinal)) return null;
@@ -51,7 +57,7 @@ internal sealed class CaBundle : DelegatingHandler
         }
         catch (HttpRequestException failed) when (failed.HttpRequestError == HttpRequestError.SecureConnectionError)
         {
-            // The message of .NET only says "see inner exception".
+            // The original .NET message only says "see inner exception".
             var message = $"TLS with {request.RequestUri?.Host} failed: {failed.GetBaseException().Message}";
             throw new HttpRequestException(failed.HttpRequestError, message, failed.InnerException);
         }
@@ -62,7 +68,7 @@ internal sealed class CaBundle : DelegatingHandler
         if (errors == SslPolicyErrors.None) return true;
         if (certificate is not X509Certificate2 shown || chain is null) return false;
         if (errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch))
-            throw new AuthenticationException($"its certificate is for another host ({shown.Subject}).");
+            throw new AuthenticationException($"the server's certificate is for another host ({shown.Subject}).");
 
         if (_file is not null)
         {
@@ -72,10 +78,11 @@ internal sealed class CaBundle : DelegatingHandler
         }
 
         if (chain.ChainStatus.Any(each => each.Status == X509ChainStatusFlags.NotTimeValid))
-            throw new AuthenticationException("its certificate or its CA has expired or has not begun, by this machine's clock.");
+            throw new AuthenticationException(
+                "the server's certificate or its CA has expired or is not valid yet, according to this machine's clock.");
 
-        var bundle = _file is null ? $"{Variable} is not set" : $"{Variable} ({_file}) lacks its root";
-        throw Untrusted($"It is signed by {shown.Issuer}, and {bundle}.");
+        var bundle = _file is null ? $"{Variable} is not set" : $"{Variable} ({_file}) does not contain that issuer's root certificate";
+        throw Untrusted($"The certificate is signed by {shown.Issuer}, and {bundle}.");
     }
 
     private static X509Certificate2Collection Read(string file)
@@ -90,8 +97,8 @@ internal sealed class CaBundle : DelegatingHandler
             throw Untrusted($"{Variable} ({file}) cannot be read: {error.Message}");
         }
 
-        return cas.Count > 0 ? cas : throw Untrusted($"{Variable} ({file}) has no certificate in the format PEM.");
+        return cas.Count > 0 ? cas : throw Untrusted($"{Variable} ({file}) has no certificate in PEM format.");
     }
 
-    private static AuthenticationException Untrusted(string why) => new($"it {Words}. {why}");
+    private static AuthenticationException Untrusted(string why) => new($"the server {Words}. {why}");
 }

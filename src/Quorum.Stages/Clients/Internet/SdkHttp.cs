@@ -2,7 +2,7 @@ using Amazon.Runtime;
 
 namespace Quorum.Clients.Internet;
 
-/// <summary>Makes HTTP clients like the SDK's own, which also trust the <see cref="CaBundle"/>.</summary>
+/// <summary>Creates HTTP clients that behave like the SDK's default clients but also trust the <see cref="CaBundle"/>.</summary>
 internal class SdkHttp : HttpClientFactory
 {
     public override HttpClient CreateHttpClient(IClientConfig clientConfig)

@@ -4,14 +4,14 @@ using Quorum.Settings;
 
 namespace Quorum.Clients.Local;
 
-/// <summary>The folder of the embedded AWS, and which processes have a claim on it.</summary>
+/// <summary>Manages the state folder of the embedded AWS, and finds the processes that use it.</summary>
 internal sealed class LocalCloudFolder(QuorumSettings settings)
 {
     private const string Processes = "/proc";
     private const string Mounts = "/proc/self/mounts";
 
     /// <summary>
-    /// Tells whether an embedded AWS holds the folder's lock. The lock follows a folder that is moved, but not a copy.
+    /// Returns whether an embedded AWS holds the folder's lock. A moved folder stays locked, but a copied folder is not locked.
     /// </summary>
     public bool IsLocked()
     {
@@ -26,7 +26,9 @@ internal sealed class LocalCloudFolder(QuorumSettings settings)
         }
     }
 
-    /// <summary>Returns the runtime that wrote the volumes. It reads the same signs as the embedded AWS does.</summary>
+    /// <summary>
+    /// Returns the runtime that wrote the volumes: containers or simulated. The embedded AWS detects it from the same files.
+    /// </summary>
     /// <returns>Null when no node has written anything yet.</returns>
     public string? KeptRuntime()
     {
@@ -43,7 +45,8 @@ internal sealed class LocalCloudFolder(QuorumSettings settings)
     public bool IsAt(string path) => Path.GetFullPath(settings.LocalFolder) == path;
 
     /// <summary>
-    /// Tells whether this folder is a copy. A copy has the key of the original's process, which must be left alone.
+    /// Returns whether this folder is a copy of the given folder. A copy contains the same access key, but must not control the process
+    /// that serves the original.
     /// </summary>
     public bool IsCopyOf(string original)
     {
@@ -61,8 +64,8 @@ internal sealed class LocalCloudFolder(QuorumSettings settings)
     }
 
     /// <summary>
-    /// Finds the processes that served an earlier folder at this path, and still hold its nodes' addresses. Their key
-    /// was deleted with that folder, so they cannot be asked. This works only on Linux.
+    /// Finds leftover processes that served an earlier folder at this path and still occupy the nodes' addresses. They cannot be reached
+    /// through their API, because their access key was deleted with the folder. Works only on Linux.
     /// </summary>
     public IReadOnlyList<int> Orphans()
     {
@@ -78,7 +81,7 @@ internal sealed class LocalCloudFolder(QuorumSettings settings)
     /// <exception cref="StageException">The folder cannot be created or written.</exception>
     public void RequireWritable() => Marker().Dispose();
 
-    // A killed process leaves its volumes mounted, and nothing below a mount point can be deleted.
+    // Volumes that a killed process left mounted are unmounted first, because they would prevent deleting the folder.
     public async Task DeleteAsync(CancellationToken cancellation)
     {
         if (!Directory.Exists(settings.LocalFolder)) return;
@@ -132,7 +135,7 @@ internal sealed class LocalCloudFolder(QuorumSettings settings)
         }
     }
 
-    /// <summary>Creates a file that only this folder has. The file is deleted when it is closed.</summary>
+    /// <summary>Creates a uniquely named file that identifies this folder. The file is deleted when it is closed.</summary>
     private FileStream Marker()
     {
         try
@@ -145,7 +148,7 @@ internal sealed class LocalCloudFolder(QuorumSettings settings)
         {
             throw new StageException(
                 $"The folder of the embedded AWS cannot be written: {denied.Message}",
-                $"Make {settings.LocalFolder} writable for this user, or free disk space");
+                $"make {settings.LocalFolder} writable for this user, or free disk space");
         }
     }
 }

@@ -10,17 +10,17 @@ using Quorum.Settings;
 
 namespace Quorum.Local;
 
-/// <summary>The running embedded AWS's answer to <c>/_quorum/health</c>.</summary>
-/// <param name="Modules">The code that it runs; null from a version that does not tell.</param>
+/// <summary>The embedded AWS's response to <c>/_quorum/health</c>.</summary>
+/// <param name="Modules">The modules that the process runs, or null if its version does not report them.</param>
 public sealed record LocalCloudHealth(
     string Status, string Version, int Pid, string Folder, string Runtime, string RuntimeReason, string BaseImage = "",
     IReadOnlyList<ProgramModule>? Modules = null)
 {
-    /// <summary>Of the Docker engine that runs the tasks, e.g. <c>linux/arm64</c>; null when they are simulated.</summary>
+    /// <summary>The platform of the Docker engine that runs the tasks, such as <c>linux/arm64</c>. Null for simulated tasks.</summary>
     [JsonInclude]
     internal string? Platform { get; init; }
 
-    /// <summary>The one region that it serves; null until the first write.</summary>
+    /// <summary>The only region that the embedded AWS serves. Null until the first write request.</summary>
     [JsonInclude]
     internal string? Region { get; init; }
 }
@@ -28,8 +28,8 @@ public sealed record LocalCloudHealth(
 public sealed record ProgramModule(string Name, Guid Id);
 
 /// <summary>
-/// Starts the embedded AWS as a separate process and leaves it running, so that the next command finds the cluster. There is one for each
-/// checkout and profile. A process on the port that serves another folder is never touched.
+/// Starts the embedded AWS as a separate process and leaves it running, so that the next command finds the cluster. Each checkout and
+/// profile has its own process. A process that serves another folder is never touched, even if it uses the configured port.
 /// </summary>
 public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
 {
@@ -40,13 +40,15 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
     private readonly LocalCloudFolder _folder = new(settings);
 
     /// <summary>
-    /// The settings with the port that this folder's embedded AWS really has, so that no command needs to name it: it may have been started
-    /// with another, or have moved on because the configured one was taken.
+    /// Returns the settings with the port on which this folder's embedded AWS actually listens. That port differs if the process was
+    /// started with other settings, or if the configured port was in use.
     /// </summary>
     public static QuorumSettings Locate(QuorumSettings settings) =>
         settings.Cloud == CloudKind.Local && PortInUse(settings) is { } port ? settings with { LocalPort = port } : settings;
 
-    /// <summary>The settings with the port of this folder's embedded AWS, or else with a free one, which is remembered.</summary>
+    /// <summary>
+    /// Returns the settings with the port of this folder's embedded AWS. If none is running, chooses a free port and saves it.
+    /// </summary>
     public static async Task<QuorumSettings> OnFreePortAsync(QuorumSettings settings, IClock clock, CancellationToken cancellation)
     {
         var ports = new LocalPorts(settings);
@@ -58,13 +60,13 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
         return settings with { LocalPort = free };
     }
 
-    /// <summary>Why a new cluster must begin with simulated nodes. A process that is started says it as its own reason.</summary>
+    /// <summary>The reason why a new cluster must use simulated nodes. It is passed to the embedded AWS, which reports it.</summary>
     internal string? Obstacle { get; init; }
 
     private int Port => settings.LocalPort;
 
-    // The embedded AWS writes its process id and its port when it listens, and deletes them when it ends.
-    // A command in a container does not see that process, but it sees the lock on the folder.
+    // The embedded AWS writes its process id and port to a file when it starts listening, and deletes the file when it exits. The folder's
+    // lock is also checked, because a command in a container cannot see the process.
     private static int? PortInUse(QuorumSettings settings)
     {
         var file = Path.Combine(settings.LocalFolder, "pid");
@@ -77,13 +79,13 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
         }
         catch (IOException)
         {
-            // It is being deleted, or, on Windows, written.
+            // The pid file is being deleted or, on Windows, is still being written.
             return null;
         }
     }
 
-    /// <summary>Starts it unless it runs. An outdated one is ended first, and the new one goes on with its state.</summary>
-    /// <exception cref="StageException">The program is not built, it ended, or it did not answer in time.</exception>
+    /// <summary>Starts the embedded AWS if it is not running. An outdated process is replaced, and its state is kept.</summary>
+    /// <exception cref="StageException">The program is not built, has exited, or did not respond in time.</exception>
     public async Task<(LocalCloudHealth Health, bool Started)> EnsureStartedAsync(string programFile, CancellationToken cancellation)
     {
         var running = await FindSettledAsync(cancellation);
@@ -92,12 +94,12 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
         if (!File.Exists(programFile))
             throw new StageException(
                 $"The embedded AWS is not built: {Path.GetRelativePath(settings.Root, programFile)} is missing.",
-                $"{Advice.To("--help")} builds everything");
+                $"build all projects: {Advice.To("--help")}");
 
         if (running is not null) await ShutDownAsync(running, forget: false, cancellation);
         if (await LocalMachine.Current.HostAsync(settings.LocalFolder, Port)) return ((await FindAsync(cancellation))!, true);
 
-        // A cluster does not move between runtimes, whatever "auto" would choose today.
+        // An existing cluster keeps its runtime, even if "auto" would now choose a different one.
         using var process = Start(programFile, running?.Runtime ?? settings.LocalRuntime);
         await foreach (var _ in new Wait("the embedded AWS to start", StartLimit, Pauses, clock).LooksAsync(cancellation))
         {
@@ -107,7 +109,7 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
             }
             catch (StageException) when (!process.HasExited)
             {
-                // On a busy machine it listens for a while before it answers.
+                // On a busy machine, the process accepts connections some time before it can respond.
             }
 
             if (process.HasExited) break;
@@ -115,49 +117,51 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
 
         if (!process.HasExited)
             throw new StageException(
-                $"The embedded AWS did not answer within {StartLimit.TotalSeconds:0} s on {settings.LocalEndpoint}.{LastLog()}",
-                $"look at {Path.GetRelativePath(settings.Root, settings.LocalFolder)}/log.txt, then run again");
+                $"The embedded AWS did not respond within {StartLimit.TotalSeconds:0} s on {settings.LocalEndpoint}.{LastLog()}",
+                $"check {Path.GetRelativePath(settings.Root, settings.LocalFolder)}/log.txt, then run again");
         var words = (await process.StandardError.ReadToEndAsync(cancellation)).Trim();
-        var ended = $"The embedded AWS ended with exit code {process.ExitCode}: {(words.Length > 0 ? words : LastLog())}";
+        var ended = $"The embedded AWS stopped with exit code {process.ExitCode}: {(words.Length > 0 ? words : LastLog())}";
         if (process.ExitCode == TakenCode) throw new PortTakenException(ended);
 
         throw new StageException(ended, RemedyFor(process.ExitCode));
     }
 
-    // The exit code tells the cause; the process's own message names the file, folder or port.
+    // The advice depends on the exit code. The process's own error message already names the file, folder or port.
     private Remedy RemedyFor(int exitCode)
     {
-        if (exitCode == DamagedCode) return $"{Advice.Again}: the damaged part starts empty, everything else is kept";
+        if (exitCode == DamagedCode) return $"reset the damaged part of the state and keep everything else: {Advice.Again}";
         if (exitCode != FolderCode) return "fix the cause above and run again";
 
         return $"make {Path.GetRelativePath(settings.Root, settings.LocalFolder)} writable for this user and run again";
     }
 
     /// <summary>
-    /// Stops the process and waits until it has ended; false when none was running. <paramref name="forget"/> also deletes its state and
-    /// volumes.
+    /// Stops the process and waits for it to exit. Returns false if none was running. With <paramref name="forget"/>, also deletes its
+    /// state and volumes.
     /// </summary>
     public async Task<bool> StopAsync(bool forget, CancellationToken cancellation)
     {
         var running = await FindAsync(cancellation);
-        // After a move, the process would delete what is at its former path.
+        // If the folder was moved, the process must not delete its state, because it would delete whatever is now at the old path.
         if (running is not null) await ShutDownAsync(running, forget && _folder.IsAt(running.Folder), cancellation);
         if (forget) await _folder.DeleteAsync(cancellation);
         return running is not null;
     }
 
-    /// <summary>Ends processes whose checkout was deleted or moved away, and that are in the way of this one.</summary>
+    /// <summary>Stops leftover processes whose checkout was deleted or moved, because they conflict with this checkout's process.</summary>
     public async Task EndOrphansAsync(CancellationToken cancellation)
     {
         foreach (var pid in _folder.Orphans())
         {
-            // SIGTERM, which .NET cannot send, lets it take its containers along.
+            // SIGTERM lets the process stop its containers. A shell sends the signal because .NET cannot.
             using var kill = Process.Start("/bin/sh", ["-c", $"kill {pid} 2>/dev/null"]);
             await UntilEndedAsync(pid, cancellation);
         }
     }
 
-    /// <summary>Whether it must be replaced: it is of another version, or was started before the checkout was moved.</summary>
+    /// <summary>
+    /// Returns whether the process must be replaced, because it runs another version or the checkout was moved after it started.
+    /// </summary>
     public bool IsOutdated(LocalCloudHealth running, string? programFile = null) =>
         !_folder.IsAt(running.Folder) || LocalCloudProgram.Differs(programFile ?? LocalCloudProgram.Location, running);
 
@@ -172,7 +176,7 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
         }
         catch (HttpRequestException silent) when (silent.StatusCode is null)
         {
-            // It is ending already.
+            // The process is already shutting down.
         }
 
         await UntilEndedAsync(running.Pid, cancellation);
@@ -180,21 +184,21 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
 
     private async Task UntilEndedAsync(int pid, CancellationToken cancellation)
     {
-        var wait = new Wait("the embedded AWS to end", StopLimit, Pauses, clock);
+        var wait = new Wait("the embedded AWS to exit", StopLimit, Pauses, clock);
         if (!await wait.UntilAsync(() => Task.FromResult(LocalMachine.Current.HasEnded(pid)), cancellation))
-            throw new StageException($"The embedded AWS (pid {pid}) did not end within {StopLimit.TotalSeconds:0} s.", $"kill {pid}");
+            throw new StageException($"The embedded AWS (pid {pid}) did not exit within {StopLimit.TotalSeconds:0} s.", $"kill {pid}");
     }
 
-    // A process that holds the folder and does not answer is starting or ending.
+    // A process that holds the folder's lock but does not respond is starting or shutting down, so wait for it.
     private async Task<LocalCloudHealth?> FindSettledAsync(CancellationToken cancellation)
     {
         LocalCloudHealth? running = null;
-        await new Wait("the embedded AWS to answer or end", StopLimit, Pauses, clock).UntilAsync(
+        await new Wait("the embedded AWS to respond or exit", StopLimit, Pauses, clock).UntilAsync(
             async () => (running = await FindAsync(cancellation)) is not null || !_folder.IsLocked(), cancellation);
         return running;
     }
 
-    /// <summary>The embedded AWS of this folder; null when it does not run.</summary>
+    /// <summary>Returns the health of this folder's embedded AWS, or null if it is not running.</summary>
     public async Task<LocalCloudHealth?> FindAsync(CancellationToken cancellation) =>
         PortInUse(settings) == Port ? await AskAsync(cancellation) : null;
 
@@ -208,13 +212,13 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
                 cancellation);
             return health?.Folder is { } served && !_folder.IsCopyOf(served) ? health : null;
         }
-        // It knows the keys of its own folder only: one that refuses ours is of another checkout, profile or user.
+        // An embedded AWS that rejects this folder's access key belongs to another checkout, profile or user.
         catch (HttpRequestException refused)
             when (refused.HttpRequestError is HttpRequestError.ConnectionError || refused.StatusCode is HttpStatusCode.Forbidden)
         {
             return null;
         }
-        // A process that is ending drops its connections.
+        // A process that is shutting down drops its connections, so try once more.
         catch (HttpRequestException dropped) when (again && dropped.StatusCode is null)
         {
             return await AskAsync(cancellation, again: false);
@@ -223,11 +227,12 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
             when (other is HttpRequestException or System.Text.Json.JsonException or TaskCanceledException
                 && !cancellation.IsCancellationRequested)
         {
-            // After a restart of the machine, other programs may have both the process id and the port.
+            // After a reboot, unrelated programs may have reused both the recorded process id and the port.
             if (!_folder.IsLocked()) return null;
             throw new StageException(
-                $"The embedded AWS runs, but does not answer on {settings.LocalEndpoint}.{LastLog()}",
-                $"run again; if it stays silent, end the process in {Path.GetRelativePath(settings.Root, settings.LocalFolder)}/pid first");
+                $"The embedded AWS is running, but does not respond on {settings.LocalEndpoint}.{LastLog()}",
+                $"run again; if there is still no response, first stop the process whose id is in "
+                    + $"{Path.GetRelativePath(settings.Root, settings.LocalFolder)}/pid");
         }
     }
 
@@ -245,22 +250,22 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
         var start = new ProcessStartInfo(command[0], command[1..])
         {
             WorkingDirectory = settings.LocalFolder,
-            // On Windows it gets a hidden console of its own, and so it survives the terminal.
+            // On Windows, this gives the process its own hidden console, so it keeps running when the terminal closes.
             CreateNoWindow = true,
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
         };
-        // It outlives this run and needs none of its secrets.
+        // The process outlives this run, so it must not inherit secrets that it does not need.
         SecretVariables.RemoveFrom(start.Environment);
-        // It has another working folder, and must find the same Docker engine.
+        // The process has a different working directory, so it needs absolute paths to find the same Docker engine.
         foreach (var name in (string[])["DOCKER_CONFIG", "DOCKER_CERT_PATH"])
             if (Environment.GetEnvironmentVariable(name) is [_, ..] path) start.Environment[name] = Path.GetFullPath(path);
-        // Simulated nodes trust the cluster's own CA only, and OpenSSL takes long to read the system's.
+        // Skip the system's CA certificates, which OpenSSL is slow to load. Simulated nodes trust only the cluster's CA.
         if (runtime == "simulated" && OperatingSystem.IsLinux())
             start.Environment["SSL_CERT_FILE"] = start.Environment["SSL_CERT_DIR"] = "/dev/null";
         var process = (OperatingSystem.IsWindows() ? WindowsStart.WithoutOurStreams(start) : Process.Start(start))
-            ?? throw new StageException("The embedded AWS could not be started.", "Is dotnet on PATH?");
+            ?? throw new StageException("The embedded AWS could not be started.", "check that dotnet is on PATH");
         process.StandardInput.Close();
         return process;
     }

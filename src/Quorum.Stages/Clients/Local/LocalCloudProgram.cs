@@ -4,17 +4,17 @@ using Quorum.Local;
 
 namespace Quorum.Clients.Local;
 
-/// <summary>The built program of the embedded AWS.</summary>
+/// <summary>The compiled program of the embedded AWS.</summary>
 internal static class LocalCloudProgram
 {
     public const string FileName = "Quorum.LocalCloud.dll";
 
-    /// <summary>Quorum.Build.targets copies it beside the build.</summary>
+    /// <summary>The path of the program, which Quorum.Build.targets copies into the build's output folder.</summary>
     public static string Location { get; } = Path.Combine(AppContext.BaseDirectory, "localcloud", FileName);
 
     /// <summary>
-    /// Tells whether a process runs other code than this file. The version number cannot tell, but the compiler derives
-    /// each module's id from its content.
+    /// Returns whether the running process has different code from the program on disk. It compares module ids because, unlike the version
+    /// number, they change whenever the code changes.
     /// </summary>
     public static bool Differs(string programFile, LocalCloudHealth running)
     {

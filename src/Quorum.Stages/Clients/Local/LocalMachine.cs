@@ -1,6 +1,6 @@
 namespace Quorum.Clients.Local;
 
-/// <summary>The ports and processes that the embedded AWS needs. A story in memory puts its own machine here.</summary>
+/// <summary>The ports and processes of the machine that runs the embedded AWS. In-memory test scenarios substitute a fake.</summary>
 internal class LocalMachine
 {
     public static LocalMachine Current { get; protected set; } = new();
@@ -10,6 +10,6 @@ internal class LocalMachine
     public virtual bool HasEnded(int pid) => !Processes.IsAlive(pid);
 
     /// <summary>Starts the embedded AWS inside this process.</summary>
-    /// <returns>False when it needs a process of its own, as on every real machine.</returns>
+    /// <returns>False if the embedded AWS needs a separate process, which is always the case on a real machine.</returns>
     public virtual Task<bool> HostAsync(string folder, int port) => Task.FromResult(false);
 }

@@ -6,19 +6,19 @@ using Quorum.Settings;
 
 namespace Quorum.Clients.Local;
 
-/// <summary>Chooses the port of the embedded AWS. It sends nothing to the programs that have the other ports.</summary>
+/// <summary>Chooses a free port for the embedded AWS, without connecting to ports that other programs use.</summary>
 internal sealed class LocalPorts(QuorumSettings settings)
 {
     private const int PortsTried = 20;
 
-    // The file has two lines: the configured port, and the port that was taken in its place.
+    // The file has two lines: the configured port, and the port that was used instead.
     private string Note => Path.Combine(settings.LocalFolder, "port");
 
-    /// <summary>The port of the last start, unless <c>LocalPort</c> has changed since.</summary>
+    /// <summary>The port that was used last time, or <c>LocalPort</c> if that setting has changed since.</summary>
     public int Remembered => ReadNote() ?? settings.LocalPort;
 
     /// <summary>Returns the remembered port if it is free, or else the first free one from <c>LocalPort</c>.</summary>
-    /// <exception cref="StageException">None of them is free.</exception>
+    /// <exception cref="StageException">No port in the range is free.</exception>
     public int FirstFree()
     {
         var last = Math.Min(settings.LocalPort + PortsTried - 1, Limits.MaxPort);
@@ -53,8 +53,8 @@ internal sealed class LocalPorts(QuorumSettings settings)
 
         if (OperatingSystem.IsLinux()) return true;
 
-        // macOS and Windows let us bind 127.0.0.1 beside a program that listens on all addresses. We would get its
-        // local traffic.
+        // On macOS and Windows, binding to 127.0.0.1 succeeds even if another program listens on that port on all addresses. The embedded
+        // AWS would then intercept that program's local traffic.
         var listeners = IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners();
         return listeners.All(listener => listener.Port != port);
     }

@@ -3,19 +3,19 @@ using System.Diagnostics;
 
 namespace Quorum.Clients.Local;
 
-/// <summary>Tells whether a process has ended. A process id has a meaning only in the place where it ran.</summary>
+/// <summary>Checks whether a process has exited. A process id is valid only within one machine, boot and PID namespace.</summary>
 internal static class Processes
 {
     private const string BootId = "/proc/sys/kernel/random/boot_id";
     private const string Namespace = "/proc/self/ns/pid";
 
     /// <summary>
-    /// Names where this process runs: the machine, its boot and the process namespace. Machines share names, so a name
-    /// alone proves nothing. A system that does not tell the other two gets a place that no other process has.
+    /// Identifies where this process runs by machine name, boot id and PID namespace, because machine names are not unique. If the system
+    /// has no boot id or PID namespace, a random value is used, which matches no other process.
     /// </summary>
     public static string Place { get; } = FindPlace();
 
-    /// <summary>Returns true only when it is certain that the process has ended.</summary>
+    /// <summary>Returns true only if the process has certainly exited.</summary>
     public static bool HasEnded(string place, int id) => place == Place && !IsAlive(id);
 
     /// <param name="id">The id of a process that ran in this <see cref="Place"/>.</param>
@@ -26,7 +26,7 @@ internal static class Processes
             using var process = Process.GetProcessById(id);
             return !process.HasExited;
         }
-        // Windows refuses the question about a process of another user, which cannot be ours.
+        // Windows denies access to another user's process. Such a process cannot be the one that Quorum started.
         catch (Exception gone) when (gone is ArgumentException or InvalidOperationException or Win32Exception)
         {
             return false;

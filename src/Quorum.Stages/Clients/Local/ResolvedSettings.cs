@@ -5,8 +5,8 @@ using Quorum.Settings;
 namespace Quorum.Clients.Local;
 
 /// <summary>
-/// Fills in the settings that only the running embedded AWS knows. Every command gets them from here, so that no two
-/// commands make different task definitions for one cluster.
+/// Fills in the settings that only the running embedded AWS knows. All commands use this class, so that they generate the same task
+/// definitions for a cluster.
 /// </summary>
 internal static class ResolvedSettings
 {
@@ -17,7 +17,7 @@ internal static class ResolvedSettings
         {
             throw new StageException(
                 $"The local cluster is in {region}, but DeployRegion is now {given.Region}. A cluster cannot change its region.",
-                $"to keep it, set DeployRegion to {region} in {ParameterFile.For(given.Profile)}, "
+                $"to keep the cluster, set DeployRegion to {region} in {ParameterFile.For(given.Profile)}, "
                     + $"or add the option: {Advice.Again.With("--deploy-region", region)}\n"
                     + $"or delete it with all its data: {Advice.Forget}, then {Advice.Deploy}");
         }

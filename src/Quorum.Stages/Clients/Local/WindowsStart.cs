@@ -12,10 +12,10 @@ internal static class WindowsStart
     private const uint Inherit = 1;
 
     /// <summary>
-    /// Copies the program, so that the copy can run. Windows locks the files of a running program, and the next compile
-    /// could not replace them.
+    /// Copies the program to the folder that it will run from. Windows locks the files of a running program, so running the original would
+    /// block the next build.
     /// </summary>
-    /// <returns>The program's file in the copy.</returns>
+    /// <returns>The path of the copied program.</returns>
     public static string CopyOf(string programFile, string folder)
     {
         Directory.CreateDirectory(folder);
@@ -26,14 +26,14 @@ internal static class WindowsStart
     }
 
     /// <summary>
-    /// Starts a child that does not inherit our standard streams. It would inherit them even when it gets its own, and
-    /// whoever reads the build's output through a pipe would wait until that child has ended.
+    /// Starts a child process that does not inherit this process's standard handles. Windows passes them on even if the child's streams are
+    /// redirected, which would keep the build's output pipe open until the child exits.
     /// </summary>
     public static Process? WithoutOurStreams(ProcessStartInfo start)
     {
         nint[] streams = [GetStdHandle(StandardInput), GetStdHandle(StandardOutput), GetStdHandle(StandardError)];
 
-        // The call fails for a stream that this process does not have, and then there is nothing to inherit.
+        // Errors are ignored. The call fails only for a stream that does not exist and therefore cannot be inherited.
         foreach (var stream in streams) _ = SetHandleInformation(stream, Inherit, 0);
         try
         {

@@ -3,20 +3,20 @@ using System.Text.RegularExpressions;
 namespace Quorum.Clients.Logs;
 
 /// <summary>
-/// What the log of a running node says of its search for a master. With security on, such a node accepts no login, so
-/// its log is the only source.
+/// The reason why a running node has not joined the cluster, according to its log. The log is the only source, because such a node rejects
+/// all logins when security is enabled.
 /// </summary>
-/// <param name="DataOf">The UUID of the cluster that its data belongs to, when another cluster has refused it.</param>
+/// <param name="DataOf">The cluster UUID in the node's data, if the node was rejected for belonging to a different cluster.</param>
 /// <param name="IsEmpty">The node has never been in a cluster.</param>
 internal sealed partial record JoinTrouble(bool FindsNoMaster, string? DataOf, bool IsEmpty, string? Cause)
 {
     public static JoinTrouble Read(IEnumerable<string> log)
     {
-        // Only the lines since the node last had a master count. The newest comes first.
+        // Read backwards, and stop at the point where the node last had a master.
         var lines = log.Reverse().TakeWhile(line => !Joined.IsMatch(line)).ToList();
         var searching = lines.Find(line => line.Contains("master not discovered", StringComparison.Ordinal));
 
-        // A refusal comes each second with its stack trace, and pushes the search out of the last lines.
+        // A rejected join is logged every second with a stack trace, so "master not discovered" may no longer be in the log's tail.
         var refused = lines.Select(line => Refused.Match(line)).FirstOrDefault(match => match.Success);
 
         var cause = LastWords.Cause(Enumerable.Reverse(lines));

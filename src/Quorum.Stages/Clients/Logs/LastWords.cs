@@ -4,7 +4,7 @@ using Quorum.Foundation;
 
 namespace Quorum.Clients.Logs;
 
-/// <summary>Finds the line of a container's log that says why it ended.</summary>
+/// <summary>Finds the log line that explains why a container exited.</summary>
 internal static class LastWords
 {
     private const int MaxLength = 400;
@@ -12,7 +12,7 @@ internal static class LastWords
     private const string EntryPoint = "quorum-entrypoint: ";
     private const string Fatal = "fatal exception while booting";
 
-    /// <summary>These words mark a line that gives a cause. The most telling come first.</summary>
+    /// <summary>Phrases that mark a log line as the cause of a failure, with the most informative first.</summary>
     private static readonly string[] Marks =
         ["bootstrap check failure", "Unrecognized VM option", CausedBy, "Exception: ", Fatal, "Error: ", "ERROR"];
 
@@ -21,7 +21,7 @@ internal static class LastWords
     {
         var lines = log.SelectMany(Plain).Select(line => line.Trim()).Where(line => line.Length > 0).ToList();
 
-        // The entry point also logs what goes well. Its line is the cause only when nothing ran after it.
+        // The entry point also logs normal progress, so its message counts as the cause only if it is the last line of the log.
         var endsInEntryPoint = lines.Count > 0 && lines[^1].StartsWith(EntryPoint, StringComparison.Ordinal);
         var found = endsInEntryPoint ? lines[^1] : OfElasticsearch(lines);
         if (found is null) return null;
@@ -35,7 +35,7 @@ internal static class LastWords
 
     private static string? OfElasticsearch(List<string> lines)
     {
-        // The node survived the exceptions before the fatal one.
+        // Exceptions before the fatal one are skipped, because they did not stop the node.
         var fatal = lines.FindLastIndex(line => line.Contains(Fatal, StringComparison.Ordinal));
 
         // The launcher ends every failure with "ERROR: Elasticsearch died" or the like, which gives no cause.
@@ -49,7 +49,7 @@ internal static class LastWords
             .FirstOrDefault(line => line is not null);
     }
 
-    /// <summary>Elastic's images log JSON, with the whole stack trace in one line.</summary>
+    /// <summary>Converts a JSON log entry to plain lines. Elastic's images log an entire stack trace in one line of JSON.</summary>
     private static string[] Plain(string line)
     {
         try

@@ -5,7 +5,7 @@ using Quorum.Foundation;
 
 namespace Quorum.Logs;
 
-/// <param name="Stream">E.g. <c>es-a1/elasticsearch/…</c>: slot, container, task.</param>
+/// <param name="Stream">The log stream name in the form slot/container/task, such as <c>es-a1/elasticsearch/…</c>.</param>
 public sealed record LogLine(DateTimeOffset At, string Stream, string Text)
 {
     public string Slot => Stream.Split('/')[0];
@@ -15,10 +15,12 @@ public sealed record LogLine(DateTimeOffset At, string Stream, string Text)
 public sealed class SlotLogs(IAmazonCloudWatchLogs logs, string group, IClock clock)
 {
     private const int MaxPages = 50, TailLines = 200, MostSearchedPages = 500;
-    /// <summary>CloudWatch searches only forward. So the last lines are looked for in a short time first.</summary>
+    /// <summary>
+    /// The time windows to search for the latest lines. Short windows come first, because CloudWatch only searches forward in time.
+    /// </summary>
     private static readonly TimeSpan[] Windows = [TimeSpan.FromMinutes(1), TimeSpan.FromMinutes(10), TimeSpan.FromHours(1)];
 
-    /// <summary>The last lines of one task, the oldest first.</summary>
+    /// <summary>Returns the last log lines of one task, oldest first.</summary>
     internal async Task<IReadOnlyList<string>> TailAsync(string stream, CancellationToken cancellation)
     {
         var lines = new List<string>();
@@ -27,7 +29,7 @@ public sealed class SlotLogs(IAmazonCloudWatchLogs logs, string group, IClock cl
         {
             var answer = await AwsFailures.Classify("logs:GetLogEvents", () => logs.GetLogEventsAsync(request, cancellation), cancellation);
             lines.InsertRange(0, (answer.Events ?? []).Select(each => each.Message));
-            // Any page may be empty. At the stream's beginning the token stays the same.
+            // An empty page does not mean that the start of the stream was reached. Only an unchanged token does.
             if (answer.NextBackwardToken == request.NextToken) break;
             request.NextToken = answer.NextBackwardToken;
         }
@@ -35,7 +37,7 @@ public sealed class SlotLogs(IAmazonCloudWatchLogs logs, string group, IClock cl
     }
 
     /// <param name="slot">Null for all slots.</param>
-    /// <param name="lines">Number of newest lines to return at most.</param>
+    /// <param name="lines">The maximum number of lines to return.</param>
     /// <exception cref="StageException">The log group cannot be read.</exception>
     public async Task<IReadOnlyList<LogLine>> LastAsync(string? slot, int lines, CancellationToken cancellation)
     {
@@ -81,11 +83,12 @@ public sealed class SlotLogs(IAmazonCloudWatchLogs logs, string group, IClock cl
         {
             throw new StageException(
                 $"The log group {group} could not be read: {refused.Message}",
-                $"check the rights (logs:FilterLogEvents); if the group does not exist: {Advice.ProvisionInfra}",
+                $"check that you have the permission logs:FilterLogEvents; if the group does not exist: {Advice.ProvisionInfra}",
                 refused);
         }
         throw new StageException(
-            $"The last {Words.Span(window)} of the log group {group} have over {MostSearchedPages} pages, too many to reach their end.",
-            slot is null ? $"choose a slot: {Advice.Logs.With("--logs-of", "SLOT")}" : "read them in the console of CloudWatch Logs");
+            $"Quorum could not reach the newest lines of the log group {group}, because the last {Words.Span(window)} of logs "
+                + $"filled over {MostSearchedPages} pages.",
+            slot is null ? $"choose a slot: {Advice.Logs.With("--logs-of", "SLOT")}" : "read the logs in the CloudWatch console");
     }
 }

@@ -3,8 +3,7 @@ using System.Text.Json;
 namespace Quorum.Clients.Pricing;
 
 /// <summary>
-/// Stores the prices that the Price List gave for one region. A file that cannot be read or written is no error,
-/// because it only costs new requests.
+/// Caches one region's prices from the AWS Price List in a file. File errors are ignored, because the prices can be requested again.
 /// </summary>
 internal sealed class PriceCache(string root, string region)
 {
@@ -38,7 +37,7 @@ internal sealed class PriceCache(string root, string region)
         }
         catch (Exception unwritten) when (unwritten is IOException or UnauthorizedAccessException)
         {
-            // The next run asks again.
+            // Without the cache file, the next run requests the prices again.
         }
     }
 
@@ -50,5 +49,5 @@ internal sealed class PriceCache(string root, string region)
     }
 }
 
-/// <param name="Month">Null when the list had no price.</param>
+/// <param name="Month">The monthly price, or null if the Price List had none.</param>
 internal sealed record ListedPrice(decimal? Month, DateTimeOffset Read);

@@ -23,10 +23,12 @@ internal sealed class PriceList(HttpClient http, string region) : IDisposable
     private const int PageSize = 100;
     private const int MiBInAGiB = 1024;
 
-    /// <summary>Products with the same filters share an answer.</summary>
+    /// <summary>The cached responses, so that products with the same filters need only one request.</summary>
     private readonly Dictionary<(string Service, string Filters), List<string>> _found = [];
 
-    /// <summary>Returns null where there is no list: in the embedded AWS, and outside the standard partition.</summary>
+    /// <summary>
+    /// Creates the client. Returns null on the embedded AWS and outside the standard partition, where the Price List is unavailable.
+    /// </summary>
     /// <param name="wire">A handler that replaces request signing and the network.</param>
     public static PriceList? Open(QuorumSettings settings, HttpMessageHandler? wire = null)
     {
@@ -44,7 +46,8 @@ internal sealed class PriceList(HttpClient http, string region) : IDisposable
     }
 
     /// <summary>
-    /// Returns the region to ask. Three regions serve the whole list, and none accepts the keys of China or GovCloud.
+    /// Returns which of the three Price List endpoint regions to query. Returns null for China and GovCloud, whose credentials these
+    /// endpoints do not accept.
     /// </summary>
     private static string? Home(string region)
     {
@@ -58,9 +61,9 @@ internal sealed class PriceList(HttpClient http, string region) : IDisposable
         };
     }
 
-    /// <returns>The monthly price of one unit, or null when the list has no price for it, or several.</returns>
-    /// <exception cref="AmazonServiceException">AWS refused.</exception>
-    /// <exception cref="AmazonClientException">The answer is not the Price List's.</exception>
+    /// <returns>The monthly price of one unit, or null unless the list has exactly one price for the product.</returns>
+    /// <exception cref="AmazonServiceException">AWS rejected the request.</exception>
+    /// <exception cref="AmazonClientException">The response is not a valid price list.</exception>
     public async Task<decimal?> ReadAsync(Product product, CancellationToken cancellation)
     {
         try
@@ -79,13 +82,14 @@ internal sealed class PriceList(HttpClient http, string region) : IDisposable
         catch (Exception odd) when (odd is JsonException or InvalidOperationException or KeyNotFoundException
             or FormatException or OverflowException or ArgumentException)
         {
-            throw new AmazonClientException("the answer is not a price list", odd);
+            throw new AmazonClientException("the response is not a price list", odd);
         }
     }
 
     public void Dispose() => http.Dispose();
 
-    // The filters also find Outposts, Windows and the like. Their usage types have more than a region's prefix.
+    // Matches the usage type with at most a region prefix. This excludes variants such as Outposts and Windows, which the filters also
+    // find.
     private Regex UsagePattern(Product product) =>
         new($@"^(([A-Z]{{3,4}}\d|EU|Global|{Regex.Escape(region)})-)?{Regex.Escape(product.Usage)}$");
 
@@ -149,7 +153,7 @@ internal sealed class PriceList(HttpClient http, string region) : IDisposable
         };
     }
 
-    // The first paid tier counts: the whole account shares a free tier, and later tiers begin far beyond one cluster.
+    // The first paid tier is used. The free tier is shared by the entire account, and one cluster never reaches the higher tiers.
     private static decimal? FirstPaidTier(JsonElement offer)
     {
         var paidPrices =

@@ -4,25 +4,23 @@ using Quorum.Settings;
 
 namespace Quorum.Clients.Pricing;
 
-/// <summary>
-/// The monthly prices of products. Either all come from AWS's Price List for the region, or all come from the table.
-/// </summary>
+/// <summary>The monthly prices of products. They come either all from the AWS Price List or all from Quorum's built-in table.</summary>
 /// <param name="Of">Returns a product's price, or null when it is not known.</param>
-/// <param name="Region">The region that the prices are for. With the table, it may not be the cluster's region.</param>
-/// <param name="Source">A text for people that says where the prices come from, and of which day they are.</param>
+/// <param name="Region">The region that the prices apply to. For built-in prices, it may differ from the cluster's region.</param>
+/// <param name="Source">A description of the source and date of the prices, for display.</param>
 internal sealed record Prices(Func<Product, decimal?> Of, string Region, string Source)
 {
     public static readonly Prices Table = new(
         product => product.ForAMonth(product.InTable),
         Product.TableRegion,
-        $"Quorum's table for {Product.TableRegion} of {Product.TableDate}");
+        $"Quorum's built-in table for {Product.TableRegion} as of {Product.TableDate}");
 
     /// <summary>The time limit for all requests together.</summary>
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(15);
 
     /// <summary>
-    /// Returns the prices of the products. If anything goes wrong with the Price List, it falls back to the table, and
-    /// <see cref="Source"/> says why.
+    /// Returns the prices of the products. If the Price List cannot be read, it falls back to Quorum's built-in table, and
+    /// <see cref="Source"/> includes the reason.
     /// </summary>
     /// <param name="whyNotAsk">A reason not to call AWS. Cached prices are still used.</param>
     /// <param name="wire">A handler that replaces request signing and the network.</param>
@@ -38,7 +36,7 @@ internal sealed record Prices(Func<Product, decimal?> Of, string Region, string 
         if (list is null)
         {
             var isLocal = settings.Cloud == CloudKind.Local;
-            var reason = isLocal ? "this profile has no account" : "no Price List serves that region";
+            var reason = isLocal ? "this profile has no AWS account" : "the AWS Price List is not available for that region";
             return FromTable(settings.Region, reason);
         }
 
@@ -52,7 +50,7 @@ internal sealed record Prices(Func<Product, decimal?> Of, string Region, string 
         }
 
         var oldest = products.Select(product => known[product.Usage].Read).Append(clock.Now).Min();
-        var source = $"AWS's Price List of {oldest:yyyy-MM-dd}";
+        var source = $"AWS's Price List as of {oldest:yyyy-MM-dd}";
         return new(product => known.GetValueOrDefault(product.Usage)?.Month, settings.Region, source);
 
         async Task<string?> AskAsync()
@@ -64,7 +62,7 @@ internal sealed record Prices(Func<Product, decimal?> Of, string Region, string 
                 unread => unread.Message,
                 () => AwsFailures.Classify(PriceList.Right, () => ReadAsync(limit.Token), cancellation));
 
-            // The cache is written after a failure too, so that a slow connection gets further with each run.
+            // The cache is written even after a failure, so that the next run only has to request the remaining prices.
             if (known.Count > before) cache.Write(known);
             return failure;
         }
@@ -74,7 +72,7 @@ internal sealed record Prices(Func<Product, decimal?> Of, string Region, string 
         {
             foreach (var product in missing)
             {
-                // WaitAsync enforces the limit, because the search for credentials ignores the token.
+                // WaitAsync enforces the timeout, because the SDK's credential lookup ignores the cancellation token.
                 var month = await list.ReadAsync(product, limit).WaitAsync(limit);
                 known[product.Usage] = new(month, clock.Now);
             }
@@ -83,7 +81,7 @@ internal sealed record Prices(Func<Product, decimal?> Of, string Region, string 
         }
     }
 
-    /// <summary>Small amounts keep their cents, so that no price looks like 0.</summary>
+    /// <summary>Formats an amount in USD. Small amounts include cents, so that they are not rounded to 0.</summary>
     public static string Say(decimal amount) => amount < 10 ? $"{amount:0.00} USD" : $"{amount:N0} USD";
 
     /// <summary>Returns a text such as <c>+ 120 USD a month</c>.</summary>

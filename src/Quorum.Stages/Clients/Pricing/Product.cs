@@ -3,16 +3,13 @@ using Quorum.Infra;
 namespace Quorum.Clients.Pricing;
 
 /// <summary>
-/// Something that AWS sells: how to find it in the Price List, and its price in the table. The table holds AWS's prices
-/// for us-east-1 in USD, as Karpenter (instances) and Infracost (the rest) publish them.
+/// A billable AWS product, with its Price List filters and its price in Quorum's built-in table. The table has us-east-1 prices in USD,
+/// taken from Karpenter (instances) and Infracost (everything else).
 /// </summary>
-/// <param name="Usage">
-/// The usage type without a region's prefix. It tells the product from the others that the filters find.
-/// </param>
+/// <param name="Usage">The usage type without a region prefix. It distinguishes products that match the same filters.</param>
 /// <param name="Filters">Pairs of <c>field=value</c>, joined by semicolons.</param>
-/// <param name="InTable">
-/// The price for an hour or a month, as <paramref name="IsHourly"/> says. It is null when the table lacks the product.
-/// </param>
+/// <param name="InTable">The built-in price per hour or per month, depending on <paramref name="IsHourly"/>. Null if there is no built-in
+/// price.</param>
 /// <param name="IsGlobal">True when the product belongs to no region.</param>
 internal sealed record Product(
     string Service, string Usage, string Filters, decimal? InTable, bool IsHourly = false, bool IsGlobal = false)
@@ -50,7 +47,7 @@ internal sealed record Product(
         FargateArmCpu = new(Ecs, "Fargate-ARM-vCPU-Hours:perCPU", "productFamily=Compute", 0.03238m, IsHourly: true),
         FargateArmGB = new(Ecs, "Fargate-ARM-GB-Hours", "productFamily=Compute", 0.00356m, IsHourly: true);
 
-    // These are the hourly prices of the size large. Within a family, the price grows with the memory.
+    // The hourly price of each family's "large" size. The prices of other sizes are proportional to their memory.
     private static readonly Dictionary<string, decimal> Families = new()
     {
         ["c5"] = 0.085m,

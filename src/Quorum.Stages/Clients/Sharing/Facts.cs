@@ -1,19 +1,21 @@
 namespace Quorum.Clients.Sharing;
 
 /// <summary>
-/// What a run has read. A fact is read when it is first needed, and all readers then get the same value, or the same reason why it
-/// could not be read. Parallel readers share one read.
+/// Caches the values ("facts") that a run has read. Each fact is read on first use, and all callers then get the same value or the same
+/// error. Concurrent callers share one read.
 /// </summary>
-/// <param name="mayPass">Recognises a failure that another attempt may not have, such as a time-out. Those are not kept.</param>
+/// <param name="mayPass">Returns true for a transient failure, such as a timeout. Transient failures are not cached.</param>
 internal sealed class Facts(Func<DateTimeOffset> now, Func<Exception, bool> mayPass)
 {
-    /// <summary>Others change the account too, so even a run that neither writes nor polls reads a fact again after this time.</summary>
+    /// <summary>How long a fact is cached. Facts expire even if this run changes nothing, because others may change the account.</summary>
     public static readonly TimeSpan Lifetime = TimeSpan.FromSeconds(30);
 
     private readonly Dictionary<Question, (Task Answer, DateTimeOffset At)> _known = [];
     private int _suspensions;
 
-    /// <summary>The runner sets this for the time of a command. A team's own code thus always gets fresh answers.</summary>
+    /// <summary>
+    /// Enables the cache. The runner sets this only while a Quorum command runs, so a team's own code always reads fresh values.
+    /// </summary>
     public bool AreShared { get; set; }
 
     public async Task<T> ReadAsync<T>(Question question, Func<Task<T>> read, CancellationToken cancellation)
@@ -31,7 +33,7 @@ internal sealed class Facts(Func<DateTimeOffset> now, Func<Exception, bool> mayP
         }
         catch (OperationCanceledException) when (answer != own.Task && !cancellation.IsCancellationRequested)
         {
-            // The first reader was cancelled, but this one still needs the answer.
+            // The caller that started the shared read was cancelled, but this caller still needs the value.
             return await read();
         }
     }
@@ -39,10 +41,12 @@ internal sealed class Facts(Func<DateTimeOffset> now, Func<Exception, bool> mayP
     /// <summary>Discards the facts that may have changed while the run was waiting.</summary>
     public void DiscardAfterPause() => Discard(question => question is { Topic: not Topic.Caller, OutlastsPolls: false });
 
-    /// <summary>Discards the facts that the write of a resource may have changed.</summary>
+    /// <summary>Discards the cached facts that a change to an AWS resource may have made stale.</summary>
     public void DiscardAfterWrite() => Discard(question => question is { Topic: not (Topic.Caller or Topic.Stack), Parameter: null });
 
-    /// <summary>Discards everything that can change. Call it before the reads that decide on a stop or a deletion.</summary>
+    /// <summary>
+    /// Discards all cached facts that can change. Call this before reading the state that justifies a stop or a deletion.
+    /// </summary>
     public void Discard() => Discard(question => question.Topic != Topic.Caller);
 
     public void Discard(Func<Question, bool> isOutdated)
@@ -53,10 +57,12 @@ internal sealed class Facts(Func<DateTimeOffset> now, Func<Exception, bool> mayP
         }
     }
 
-    /// <summary>Until the result is disposed of, every read goes to AWS.</summary>
+    /// <summary>Bypasses the cache until the result is disposed.</summary>
     public IDisposable Suspend() => new Suspension(this);
 
-    /// <summary>Suspends the facts while another program writes, such as Pulumi or Docker, because no client of ours sees that.</summary>
+    /// <summary>
+    /// Clears and bypasses the cache while a program such as Pulumi or Docker makes changes that Quorum's clients cannot see.
+    /// </summary>
     public IDisposable SuspendForAWriter()
     {
         var suspension = new Suspension(this) { Discards = true };
@@ -64,7 +70,7 @@ internal sealed class Facts(Func<DateTimeOffset> now, Func<Exception, bool> mayP
         return suspension;
     }
 
-    /// <returns>The answer that is known or under way, or else the caller's own.</returns>
+    /// <returns>The cached or in-flight read if there is one, and otherwise the caller's task.</returns>
     private Task<T> Claim<T>(Question question, Task<T> own)
     {
         lock (_known)

@@ -2,7 +2,7 @@ using Quorum.Foundation;
 
 namespace Quorum.Clients.Sharing;
 
-/// <summary>The clock of a run. Every poll pauses on it, so no poll can get the answer of the poll before.</summary>
+/// <summary>The clock of a run. It discards cached facts after each delay, so that every poll reads fresh values.</summary>
 internal sealed class PollingClock(IClock clock, Func<Facts> facts) : IClock, IHasTimers
 {
     public DateTimeOffset Now => clock.Now;

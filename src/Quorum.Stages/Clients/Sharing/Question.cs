@@ -1,35 +1,37 @@
 namespace Quorum.Clients.Sharing;
 
-/// <summary>Says what outdates a fact.</summary>
+/// <summary>The category of a cached fact, which determines what invalidates it.</summary>
 internal enum Topic
 {
-    /// <summary>Whose credentials the run has. Nothing outdates it.</summary>
+    /// <summary>The identity behind the run's credentials. Nothing invalidates it.</summary>
     Caller,
 
-    /// <summary>One parameter in SSM, or those below a path. A write of another parameter does not outdate it.</summary>
+    /// <summary>One SSM parameter, or all parameters under a path. Writing a different parameter does not invalidate it.</summary>
     Parameter,
 
-    /// <summary>A resource of AWS, such as a service or an instance. A write of a parameter does not outdate it.</summary>
+    /// <summary>An AWS resource, such as a service or an instance. Writing an SSM parameter does not invalidate it.</summary>
     Resource,
 
-    /// <summary>A conclusion from several reads. Every write outdates it.</summary>
+    /// <summary>A value that is derived from several reads. Every write invalidates it.</summary>
     Conclusion,
 
     /// <summary>
-    /// Where requests to the nodes go. No decision rests on it, so it is also kept between the polls of a roll. The write of a
-    /// resource outdates it.
+    /// The addresses and protocol for reaching the nodes. They stay cached between the polls of a roll, because no decision depends on
+    /// them. A change to a resource invalidates them.
     /// </summary>
     Route,
 
-    /// <summary>Pulumi's state. An export takes seconds, and neither a pause nor our clients' writes change the state.</summary>
+    /// <summary>The Pulumi state, which takes seconds to export. Neither a pause nor a write by Quorum's clients invalidates it.</summary>
     Stack,
 }
 
-/// <summary>Names a fact. Equal questions share their answer.</summary>
-/// <param name="Key">It must hold everything that the answer depends on, and no secret.</param>
-/// <param name="Parameter">The name or the path of the parameters whose write outdates the answer.</param>
+/// <summary>The cache key of a fact. Reads with equal keys share one result.</summary>
+/// <param name="Key">Must include everything that the result depends on, and must not include secrets.</param>
+/// <param name="Parameter">An SSM parameter name or path. Writing a matching parameter invalidates the result.</param>
 internal sealed record Question(Topic Topic, object Key, string? Parameter = null)
 {
-    /// <summary>Such an answer is kept even while nothing else is shared. A failure to read it is never kept.</summary>
+    /// <summary>
+    /// True if the result stays cached even while the cache is otherwise disabled. Errors are never cached for such a fact.
+    /// </summary>
     public bool OutlastsPolls => Topic is Topic.Route or Topic.Stack;
 }

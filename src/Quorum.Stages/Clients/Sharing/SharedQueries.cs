@@ -1,7 +1,7 @@
 namespace Quorum.Clients.Sharing;
 
-/// <summary>Does for the services that we call without the SDK what <see cref="SharedReads"/> does for the others.</summary>
-/// <param name="writes">The client was made for a change.</param>
+/// <summary>Caches reads from AWS services that Quorum calls without the SDK. See <see cref="SharedReads"/> for SDK clients.</summary>
+/// <param name="writes">True if the client is used to change resources.</param>
 internal sealed class SharedQueries(Facts facts, bool writes) : DelegatingHandler
 {
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)

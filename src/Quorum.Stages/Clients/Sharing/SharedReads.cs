@@ -7,8 +7,8 @@ using Quorum.Clients.Changes;
 namespace Quorum.Clients.Sharing;
 
 /// <summary>
-/// Makes each read of an AWS client a fact, and lets each write discard the facts that it may have outdated. Readers share the
-/// response, so they must not change it.
+/// Caches the reads of an AWS client, and invalidates the affected entries after each write. Callers share the response object, so they
+/// must not modify it.
 /// </summary>
 internal sealed class SharedReads(Facts facts) : PipelineHandler
 {
@@ -24,7 +24,7 @@ internal sealed class SharedReads(Facts facts) : PipelineHandler
         }
         finally
         {
-            // A write that fails may have arrived all the same.
+            // Invalidate the cache even after an error, because the write may still have taken effect.
             DiscardAfter(call.OriginalRequest);
         }
     }
@@ -36,7 +36,8 @@ internal sealed class SharedReads(Facts facts) : PipelineHandler
         GetParametersRequest get when !get.Names.Exists(IsTheLock) => new(Topic.Parameter, Describe(request), CommonStart(get.Names)),
         GetParametersByPathRequest list => new(Topic.Parameter, Describe(request), list.Path),
 
-        // The state of a command or a session changes by itself, and a token is asked for because the former one has expired.
+        // These are never cached. SSM commands and sessions change state by themselves, and an ECR token is requested to replace an expired
+        // one.
         Amazon.SimpleSystemsManagement.AmazonSimpleSystemsManagementRequest or Amazon.ECR.Model.GetAuthorizationTokenRequest => null,
         _ => AwsChanges.OnlyReads(request) ? new(Topic.Resource, Describe(request)) : null,
     };
@@ -55,10 +56,10 @@ internal sealed class SharedReads(Facts facts) : PipelineHandler
 
     private static bool Covers(string? path, string parameter) => path is not null && parameter.StartsWith(path, StringComparison.Ordinal);
 
-    /// <summary>The lock is read to learn what other runs have just done.</summary>
+    /// <summary>Identifies the lock parameter. It is never cached, because other runs can change it at any time.</summary>
     private static bool IsTheLock(string parameter) => parameter.Contains(RecordName.Lock, StringComparison.Ordinal);
 
-    /// <summary>Writes a request with all its fields, so that only equal requests get the same text.</summary>
+    /// <summary>Serializes a request with all its fields, so that only equal requests get the same cache key.</summary>
     private static string Describe(object? value) => value switch
     {
         null => "",

@@ -3,26 +3,31 @@ using Quorum.Foundation;
 
 namespace Quorum.Cluster.Deployments;
 
-/// <summary>Chooses the commits that advice switches to. It names none rather than one that lacks something which is deployed.</summary>
+/// <summary>
+/// Chooses which commit Quorum's advice tells the user to check out. If deploying that commit would revert a deployed change, no commit is
+/// recommended.
+/// </summary>
 internal sealed class AdvisedCommits(Deployed deployed, string root, MainBranch main)
 {
     private readonly Checkout _checkout = new(root);
 
     private string? Here => main.IsWorkflowsCheckout ? null : _checkout.Head();
 
-    /// <summary>Returns the advice while a deployment of this commit is unfinished.</summary>
+    /// <summary>Returns the commit to check out in order to finish an unfinished deployment.</summary>
     public DeployedCheckout ToFinish(DeployedCommit unfinished)
     {
-        // The record of the work has only the id. The parts that it has reached know whether edits went with it.
+        // The record of unfinished work has only the commit id. The records of the nodes and the stack also show whether uncommitted edits
+        // were deployed.
         var reached = new[] { deployed.Tried, deployed.Stack }.Select(part => part?.Commit);
         var source = reached.FirstOrDefault(commit => commit?.Id == unfinished.Id) ?? unfinished;
 
-        // The advice repeats the typed options, so the checkout that began the work need not have edited files.
+        // The checkout that started the deployment can finish it even without edited files, because the advice repeats the command-line
+        // options.
         var commit = IsFromHere(source) ? source.Id : WithItsEdits(source);
         return new(commit, commit) { Here = Here };
     }
 
-    /// <param name="whole">The part whose commit a deployment would repeat.</param>
+    /// <param name="whole">The deployed part whose commit should be deployed again.</param>
     public DeployedCheckout ToRepeat(DeployedPart whole)
     {
         var stack = deployed.Stack is { Commit: not null } recorded ? recorded : whole;
@@ -32,7 +37,7 @@ internal sealed class AdvisedCommits(Deployed deployed, string root, MainBranch 
         var lacksOptions = hasOtherStack && OptionsOf(whole) != stack.Content;
         var lacksTheStack = lacksTheRelease || lacksOptions || Lacks(whole, stack, "infra");
 
-        // The stack decides the nodes' heap and roles. After a failed roll, keeping it could repeat what has failed.
+        // After a failed roll, keeping the current stack could repeat the failure, because the stack determines the nodes' heap and roles.
         var hasFailed = deployed.Tried is not null || deployed.Rejected is not null;
         var isUnsafe = lacksTheRelease || (lacksTheStack && hasFailed) || Lacks(whole, definitions, "cluster");
 
@@ -45,20 +50,26 @@ internal sealed class AdvisedCommits(Deployed deployed, string root, MainBranch 
         };
     }
 
-    /// <summary>Returns a commit with these files that the reader can get, or null. A squash or a rebase makes another.</summary>
+    /// <summary>
+    /// Returns a commit that has the deployed files and that the user can fetch, or null. After a squash or rebase, its id differs from the
+    /// deployed commit's id.
+    /// </summary>
     public string? Available(DeployedCommit source)
     {
         var head = _checkout.Head();
         if (head is null || _checkout.IsReachable(source.Id) || source.Id == Here) return source.Id;
 
-        // A commit of the main branch may only be missing in this clone. A workflow has fetched all, unless its clone is shallow.
+        // A missing commit of the main branch may simply not be fetched yet. That is ruled out only in a workflow with a full clone.
         var isUnfetched = source.Base is null && _checkout.TimeOf(source.Id) is null;
         if (isUnfetched && (_checkout.IsShallow() || !main.IsWorkflowsCheckout)) return source.Id;
 
         return _checkout.Changes(_checkout.ForkWith(source.Base)).FirstOrDefault(commit => _checkout.FilesOf(commit) == source.Files);
     }
 
-    /// <summary>Deployed edits are in the checkout that still has them, or in a later commit with exactly these edits.</summary>
+    /// <summary>
+    /// Finds the uncommitted edits that were deployed. Returns the original commit if this checkout still has the edits, and otherwise a
+    /// later commit that contains exactly these edits.
+    /// </summary>
     private string? WithItsEdits(DeployedCommit source)
     {
         if (source.EditedIn is null || (IsFromHere(source) && _checkout.IsDirty())) return Available(source);
@@ -69,7 +80,7 @@ internal sealed class AdvisedCommits(Deployed deployed, string root, MainBranch 
 
     private bool IsFromHere(DeployedCommit source) => source.Id == Here && source.HasItsEditsIn(root);
 
-    /// <summary>Says whether the other part may have been deployed with changes to this folder that the first one lacks.</summary>
+    /// <summary>Returns whether the second part may include changes to this folder that are missing from the first part's commit.</summary>
     private bool Lacks(DeployedPart whole, DeployedPart? other, string folder)
     {
         if (whole.Commit is not { } own || other?.Commit is not { } theirs || AreOfOneSource(whole, other)) return false;
@@ -77,13 +88,19 @@ internal sealed class AdvisedCommits(Deployed deployed, string root, MainBranch 
         return theirs.EditedIn is not null || !_checkout.HasChangesOf(own.Id, theirs.Id, folder);
     }
 
-    /// <summary>Only the nodes' part records the stack's options. They also hold for another part from the same source.</summary>
+    /// <summary>
+    /// Returns the hash of the stack options that a part was deployed with. Only the nodes' record stores this hash, so it is known only
+    /// for parts with the same commit and edits as the nodes.
+    /// </summary>
     private string? OptionsOf(DeployedPart whole) =>
         deployed.Nodes is { } nodes && AreOfOneSource(whole, nodes) ? nodes.OnStack : null;
 
     private static bool AreOfOneSource(DeployedPart one, DeployedPart other) =>
         (one.Commit?.Id, one.Commit?.EditedIn, one.Commit?.Edits) == (other.Commit?.Id, other.Commit?.EditedIn, other.Commit?.Edits);
 
-    /// <summary>A release before 1.3.0 records no content, and leaves the number of another release in the record.</summary>
+    /// <summary>
+    /// Returns the Quorum release that deployed a part, or null for a release before 1.3.0. Those releases record no content hash and do
+    /// not update the release number.
+    /// </summary>
     private static string? ReleaseOf(DeployedPart part) => part.Content is null ? null : part.Release;
 }

@@ -2,11 +2,13 @@ using Quorum.Clients.Git;
 
 namespace Quorum.Cluster.Deployments;
 
-/// <summary>A commit with its time, so that a clone which lacks it can still tell whether it is the newer one.</summary>
-/// <param name="Time">The committer's time in seconds since 1970. Earlier releases did not note it.</param>
+/// <summary>A commit id and its time. The time lets a clone that lacks the commit decide whether it is newer than HEAD.</summary>
+/// <param name="Time">The commit time in epoch seconds. Earlier Quorum releases did not record it.</param>
 internal sealed record DatedCommit(string Id, long? Time)
 {
-    /// <summary>The history decides. Only a clone that lacks this commit goes by the times of the two.</summary>
+    /// <summary>
+    /// Returns whether this commit descends from HEAD. If the clone lacks this commit, compares the commit times instead.
+    /// </summary>
     public bool IsNewerThan(Checkout checkout)
     {
         var head = checkout.Head();

@@ -5,26 +5,30 @@ using Quorum.Settings;
 
 namespace Quorum.Cluster.Deployments;
 
-/// <summary>What was deployed of one part of a cluster.</summary>
-/// <param name="Content">A hash of the part's configuration. It is null when a release before 1.3.0 has deployed it.</param>
-/// <param name="From">As <see cref="DeployedCommit"/> writes it. It is null until a checkout with git has deployed.</param>
-/// <param name="Release">The release of Quorum.</param>
+/// <summary>The deployed state of one part of a cluster, such as its stack or its nodes.</summary>
+/// <param name="Content">A hash of the part's configuration. Null if a release before 1.3.0 deployed the part.</param>
+/// <param name="From">The source commit in the format of <see cref="DeployedCommit"/>. Null until the part is deployed from a git
+/// checkout.</param>
+/// <param name="Release">The Quorum release that deployed the part.</param>
 internal sealed record DeployedPart(string? Content = null, string? From = null, string? Release = null)
 {
     [JsonIgnore]
     public DeployedCommit? Commit => DeployedCommit.Parse(From);
 
-    /// <summary>The id of its manifest in the history. It is null when a release before 1.4.0 has deployed it.</summary>
+    /// <summary>The id of the part's manifest in the history. Null if a release before 1.4.0 deployed the part.</summary>
     public string? Manifest { get; init; }
 
-    /// <summary>Of the nodes: the id of the roll that has brought this content.</summary>
+    /// <summary>The id of the roll that deployed this configuration. Set only for the nodes.</summary>
     public string? Roll { get; init; }
 
-    /// <summary>Of the nodes: the stack's content in the checkout that has deployed them.</summary>
+    /// <summary>The hash of the stack options in the checkout that deployed the nodes. Set only for the nodes.</summary>
     public string? OnStack { get; init; }
 }
 
-/// <summary>What is deployed, for each part. A stage that runs alone, a halted roll and a rollback each move only some of them.</summary>
+/// <summary>
+/// The deployed state of each part of a cluster. The parts are tracked separately, because a single stage, a halted roll or a rollback
+/// changes only some of them.
+/// </summary>
 internal sealed record Deployed
 {
     private const string OlderRelease = "older-release";
@@ -33,36 +37,38 @@ internal sealed record Deployed
 
     public DeployedPart? Nodes { get; init; }
 
-    /// <summary>What <c>cluster/</c> declares.</summary>
+    /// <summary>The definitions in the <c>cluster/</c> folder.</summary>
     public DeployedPart? Definitions { get; init; }
 
     /// <summary>The files of Kibana's image.</summary>
     public DeployedPart? Kibana { get; init; }
 
-    /// <summary>The deployment that has applied its removed and new logins, but not yet the rest of <c>cluster/</c>.</summary>
+    /// <summary>A deployment that has already added and removed logins, but has not yet applied the rest of <c>cluster/</c>.</summary>
     public DeployedPart? Logins { get; init; }
 
-    /// <summary>What the nodes had before their content last changed.</summary>
+    /// <summary>The node configuration before its last change.</summary>
     public DeployedPart? FormerNodes { get; init; }
 
-    /// <summary>What a deployment has begun to bring to the nodes, and has not finished.</summary>
+    /// <summary>The node configuration of a deployment that started but has not finished.</summary>
     public DeployedPart? Tried { get; init; }
 
-    /// <summary>What a person has taken back with <c>Rollback</c>. No deployment brings it again unasked.</summary>
+    /// <summary>The node configuration that a user reverted with <c>Rollback</c>. It is deployed again only on explicit request.</summary>
     public DeployedPart? Rejected { get; init; }
 
-    /// <summary>What that rollback went back to. The rejected changes are the difference between the two.</summary>
+    /// <summary>
+    /// The node configuration that <c>Rollback</c> restored. Comparing it with the rejected configuration gives the rejected changes.
+    /// </summary>
     public DeployedPart? BeforeRejected { get; init; }
 
-    /// <summary>That rollback has not ended.</summary>
+    /// <summary>True while a rollback has started but not finished.</summary>
     public bool IsRollingBack { get; init; }
 
     /// <summary>The versions of Elasticsearch that wrote the volumes which <c>Destroy</c> has kept.</summary>
     public string[]? KeptVersions { get; init; }
 
     /// <summary>
-    /// Hashes of the last two texts that this release wrote to <c>roll/deployed-commit</c>. Any other text there is a former
-    /// release's, which has deployed since.
+    /// Hashes of the last two values that this release wrote to <c>roll/deployed-commit</c>. If the parameter has any other value, an older
+    /// Quorum release has deployed since.
     /// </summary>
     public string[]? Mirrored { get; init; }
 
@@ -75,29 +81,32 @@ internal sealed record Deployed
     [JsonIgnore]
     public IEnumerable<string> Manifests => ManifestsOf(Stack, Nodes, Definitions, Kibana, FormerNodes, Tried, Rejected, BeforeRejected);
 
-    /// <summary>Says for people that a rollback stands. It is null when none does.</summary>
+    /// <summary>A message that describes the rollback in effect, or null if there is none.</summary>
     [JsonIgnore]
     public string? StandingRollback => Rejected switch
     {
         null => null,
         _ when IsRollingBack => "a rollback of the nodes has begun, and is not finished",
         { Commit: { } from } =>
-            $"the nodes were rolled back from {from.Commit}, and stay so until a rejected change is reverted or corrected",
-        _ => "the nodes were rolled back, and stay so until a rejected change is reverted or corrected",
+            $"the nodes were rolled back from commit {from.Commit}, "
+                + "and the rollback stays in effect until you revert or correct a rolled-back change in the repository",
+        _ => "the nodes were rolled back, "
+            + "and the rollback stays in effect until you revert or correct a rolled-back change in the repository",
     };
 
     public static IEnumerable<string> ManifestsOf(params DeployedPart?[] parts) => parts.Select(part => part?.Manifest).OfType<string>();
 
-    /// <exception cref="StageException">A newer release has deployed a part, and nobody has allowed this one to change it.</exception>
+    /// <exception cref="StageException">A newer Quorum release deployed the cluster, and the user has not allowed an older
+    /// release.</exception>
     public void RequireNoNewerRelease(QuorumSettings settings)
     {
         var newer = new[] { Stack, Nodes, Definitions }.Select(part => part?.Release).FirstOrDefault(QuorumRelease.IsNewer);
         if (newer is null || settings.Consent.AllowsThisRun(OlderRelease)) return;
 
         throw new StageException(
-            $"Nothing was changed, because Quorum {Version.Parse(newer)} has deployed {settings.ClusterName}, "
-                + $"and this is {QuorumRelease.Own}. It would take back what is new in that release.",
+            $"Nothing was changed, because cluster {settings.ClusterName} was deployed with Quorum {Version.Parse(newer)}, "
+                + $"and you are running the older Quorum {QuorumRelease.Own}. Continuing would revert the changes of the newer release.",
             $"get the commit that has the newer release (git pull), then {Advice.Again}\n"
-                + $"to go on with this release: {settings.Consent.Allowing([OlderRelease])}");
+                + $"to continue with this release: {settings.Consent.Allowing([OlderRelease])}");
     }
 }

@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 
 namespace Quorum.Elasticsearch;
 
-// This part reads and changes the names that stand for indices.
+// This part reads aliases and data streams, and removes aliases.
 public sealed partial class ElasticsearchClient
 {
     private const string AllNamesPath = "/_resolve/index/*?expand_wildcards=all";
@@ -12,7 +12,7 @@ public sealed partial class ElasticsearchClient
     {
         var wire = await GetAsync<WireResolved>(AllNamesPath, cancellation);
 
-        // Elasticsearch lists a data stream's backing indices in its place.
+        // For an alias of a data stream, Elasticsearch lists the backing indices instead of the stream.
         var streamOf = new Dictionary<string, string>();
         foreach (var stream in wire.DataStreams)
         {
@@ -31,7 +31,7 @@ public sealed partial class ElasticsearchClient
         return wire.DataStreams.ToDictionary(stream => stream.Name, stream => stream.BackingIndices);
     }
 
-    /// <summary>Takes the aliases off an index or a data stream, in one step.</summary>
+    /// <summary>Removes the aliases from an index or a data stream atomically.</summary>
     internal Task RemoveAliasesAsync(string index, IEnumerable<string> aliases, CancellationToken cancellation)
     {
         var actions = aliases.Select(alias => new JsonObject

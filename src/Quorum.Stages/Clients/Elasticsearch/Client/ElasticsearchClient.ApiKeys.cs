@@ -19,8 +19,8 @@ public sealed partial class ElasticsearchClient
         return answer.ApiKeys ?? [];
     }
 
-    /// <summary>Makes a key that this client's user owns. The call is never repeated.</summary>
-    /// <param name="roles">The rights of each role, by its name. The key has no other rights.</param>
+    /// <summary>Creates an API key that this client's user owns. The call is never retried.</summary>
+    /// <param name="roles">The role descriptors, by role name. The key has no other privileges.</param>
     /// <param name="days">The key's lifetime, or null for a key that does not expire.</param>
     internal Task<NewApiKey> CreateApiKeyAsync(
         string name, JsonObject roles, JsonObject metadata, int? days, CancellationToken cancellation)
@@ -34,12 +34,12 @@ public sealed partial class ElasticsearchClient
     }
 
     /// <summary>
-    /// Replaces the rights of a key that this client's user owns. Its secret stays. This needs Elasticsearch 8.4.
+    /// Replaces the privileges of an API key that this client's user owns, without changing its secret. Requires Elasticsearch 8.4.
     /// </summary>
     internal Task UpdateApiKeyAsync(string id, JsonObject roles, JsonObject metadata, CancellationToken cancellation) =>
         ChangeAsync(HttpMethod.Put, $"{ApiKeyPath}/{Escape(id)}", ApiKeyBody(roles, metadata), cancellation);
 
-    /// <summary>Ends these keys on all nodes. One that is unknown or has ended is no error.</summary>
+    /// <summary>Invalidates these API keys on all nodes. A key that is unknown or no longer valid is ignored.</summary>
     internal Task InvalidateApiKeysAsync(IReadOnlyCollection<string> ids, CancellationToken cancellation)
     {
         if (ids.Count == 0) return Task.CompletedTask;
@@ -47,7 +47,9 @@ public sealed partial class ElasticsearchClient
         return InvalidateAsync(new() { ["ids"] = JsonSerializer.SerializeToNode(ids) }, cancellation);
     }
 
-    /// <summary>Ends every key that this user owns. Disabling or deleting the user does not.</summary>
+    /// <summary>
+    /// Invalidates all API keys of this user. The keys would otherwise keep working after the user is disabled or deleted.
+    /// </summary>
     internal Task InvalidateApiKeysOfAsync(string user, CancellationToken cancellation) =>
         InvalidateAsync(new() { ["username"] = user }, cancellation);
 
@@ -60,7 +62,7 @@ public sealed partial class ElasticsearchClient
         };
         var answer = await _transport.SendAsync(call, cancellation);
 
-        // The keys that Elasticsearch could not end are counted inside a 200.
+        // Elasticsearch responds with 200 even if it could not invalidate some keys, and reports their number in the body.
         var failed = Parse<WireInvalidation>(answer).ErrorCount;
         if (failed == 0) return;
 
@@ -70,7 +72,7 @@ public sealed partial class ElasticsearchClient
 
     private static JsonObject ApiKeyBody(JsonObject roles, JsonObject metadata)
     {
-        // Elasticsearch gives a key without any role all rights of its owner.
+        // A key without role descriptors inherits all privileges of its owner, so an empty role is sent instead.
         var descriptors = roles.Count > 0 ? roles.DeepClone() : new JsonObject { ["nothing"] = new JsonObject() };
         return new() { ["role_descriptors"] = descriptors, ["metadata"] = metadata.DeepClone() };
     }

@@ -3,17 +3,18 @@ using Quorum.Clients.Elasticsearch;
 
 namespace Quorum.Elasticsearch;
 
-// This part hands whole jobs to the bastion, where each request would be a command that Systems Manager keeps.
+// This part runs complete jobs on the bastion. Otherwise each request of a job would be a separate command in the Systems Manager command
+// history.
 public sealed partial class ElasticsearchClient
 {
-    /// <summary>Whether requests go by RunCommand. False until a node has answered.</summary>
+    /// <summary>True if requests are sent through RunCommand. False until a node has responded.</summary>
     internal bool ByCommands => _transport.Way.IsUsed;
 
-    /// <summary>Runs a job on the bastion, which needs <see cref="ByCommands"/>. The job may be repeated.</summary>
-    /// <param name="path">Names the job in errors.</param>
+    /// <summary>Runs a job on the bastion. <see cref="ByCommands"/> must be true. The job may be retried.</summary>
+    /// <param name="path">Identifies the job in error messages.</param>
     internal Task<T> RunJobAsync<T>(string path, BastionJob job, CancellationToken cancellation) =>
         SendAsync<T>(new(HttpMethod.Get, path) { Job = job, Waits = job.Limit }, cancellation);
 
-    /// <param name="answer">A node's answer to <see cref="WholeViewPath"/> or <see cref="BriefViewPath"/>.</param>
+    /// <param name="answer">A node's response to <see cref="WholeViewPath"/> or <see cref="BriefViewPath"/>.</param>
     internal static LocalView ViewOf(string answer) => View(JsonSerializer.Deserialize<WireView>(answer, Format)!);
 }

@@ -3,7 +3,7 @@ using Quorum.Clients.Elasticsearch;
 
 namespace Quorum.Elasticsearch;
 
-// This part leads a data stream's writes to a new index, and reads how long the stream keeps the old ones.
+// This part rolls over data streams and reads their retention periods.
 public sealed partial class ElasticsearchClient
 {
     /// <returns>False when the new write index has not started in time.</returns>
@@ -14,10 +14,10 @@ public sealed partial class ElasticsearchClient
         return (bool?)answer["shards_acknowledged"] == true;
     }
 
-    /// <summary>Whether a node is writing to the index, or holds a write that waits for one of its shards.</summary>
+    /// <summary>Returns whether any node has a write to the index that is in progress or waiting for a shard.</summary>
     internal async Task<bool> HasWritesUnderWayAsync(string index, CancellationToken cancellation)
     {
-        // The tasks of this action name their shard. Those of other writes would show the document.
+        // Only shard-level bulk tasks are listed. Their descriptions name the shard, whereas other write tasks would expose documents.
         var path = $"/_tasks?detailed=true&group_by=none&actions={Escape("indices:data/write/bulk[s]")}";
         var answer = await GetAsync<JsonObject>(path, cancellation);
 
@@ -25,7 +25,7 @@ public sealed partial class ElasticsearchClient
         return tasks.Any(task => $"{task!["description"]}".Contains($"index[{index}]", StringComparison.Ordinal));
     }
 
-    /// <summary>Returns each data stream whose own lifecycle is on, with its retention if it names one.</summary>
+    /// <summary>Returns each data stream that has the data stream lifecycle enabled, with its retention period if one is set.</summary>
     internal async Task<Dictionary<string, string?>> StreamRetentionsAsync(CancellationToken cancellation)
     {
         var state = await GetAsync<JsonObject>("/_cluster/state/metadata?filter_path=metadata.data_stream", cancellation);

@@ -6,7 +6,7 @@ namespace Quorum.Elasticsearch;
 // This part reads and writes templates, policies, pipelines and the like, in Elasticsearch's own JSON.
 public sealed partial class ElasticsearchClient
 {
-    /// <returns>Empty when there are none; null when this Elasticsearch has no such API.</returns>
+    /// <returns>An empty object if there are no definitions, or null if the cluster does not have this API.</returns>
     internal async Task<JsonObject?> DefinitionsAsync(string path, CancellationToken cancellation)
     {
         try
@@ -23,24 +23,24 @@ public sealed partial class ElasticsearchClient
         }
     }
 
-    // Elasticsearch 7 answers 500 while security is off.
+    // Elasticsearch 7 responds to security APIs with status 500 if security is disabled.
     private static bool MeansNoSuchApi(ElasticsearchException failure) =>
         failure.Status is HttpStatusCode.BadRequest or HttpStatusCode.MethodNotAllowed
         || failure.Reason.Contains("xpack.security.enabled");
 
-    /// <summary>The node that calls go to, or the first one if no member was looked for yet.</summary>
+    /// <summary>The node that currently receives calls, or the first node if none has been selected yet.</summary>
     internal Uri LastMember => Nodes[_transport.Members.Last?.Node ?? 0];
 
-    /// <summary>Returns the settings that somebody set, below <c>persistent</c> and <c>transient</c>.</summary>
+    /// <summary>Returns the cluster settings that were set explicitly, under <c>persistent</c> and <c>transient</c>.</summary>
     internal Task<JsonObject> GivenSettingsAsync(CancellationToken cancellation) =>
         GetAsync<JsonObject>("/_cluster/settings?flat_settings=true", cancellation);
 
-    /// <summary>Has a template or a pipeline checked as if it were put. Nothing is stored.</summary>
+    /// <summary>Validates a template or a pipeline with the simulate API, without storing it.</summary>
     internal Task SimulateAsync(string api, JsonObject body, CancellationToken cancellation) =>
         ChangeAsync(HttpMethod.Post, $"{api}/_simulate", body, cancellation);
 
     /// <param name="body">The definition, or null to delete it.</param>
-    /// <returns>A simulated node's warnings about what it only stores and does not act on.</returns>
+    /// <returns>The warnings of a simulated node about definitions that it stores but does not apply.</returns>
     internal async Task<IReadOnlyList<string>> DefineAsync(
         string path, JsonObject? body, CancellationToken cancellation)
     {

@@ -3,7 +3,7 @@ using Quorum.Clients.Elasticsearch;
 
 namespace Quorum.Elasticsearch;
 
-// This part explains why a copy of a shard has no node.
+// This part explains why a shard copy is unassigned.
 public sealed partial class ElasticsearchClient
 {
     internal async Task<CopyDiagnosis> DiagnoseAsync(ShardCopy copy, CancellationToken cancellation)
@@ -12,7 +12,7 @@ public sealed partial class ElasticsearchClient
         var canAllocate = $"{said["can_allocate"]}";
         var nodes = said["node_allocation_decisions"] as JsonArray ?? [];
 
-        // Every node that has a copy refuses a second one. That explains nothing, so it comes last.
+        // The same_shard decider is sorted last. It rejects every node that already has a copy, so it rarely shows the real cause.
         var refusals = from node in nodes
                        from decider in node["deciders"] as JsonArray ?? []
                        where canAllocate == "no" && $"{decider["decision"]}" == "NO"

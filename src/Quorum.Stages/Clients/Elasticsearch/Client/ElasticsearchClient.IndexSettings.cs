@@ -2,9 +2,9 @@ using System.Text.Json;
 
 namespace Quorum.Elasticsearch;
 
-// This part reads the settings of all indices. Elasticsearch has deprecated reading a system index through _settings,
-// but not through the cluster state. The state costs the node more, because it also renders the mappings. So it is used
-// only for names that begin with a dot.
+// This part reads the settings of all indices. Indices whose names begin with a dot are read from the cluster state, because reading a
+// system index through _settings is deprecated. All other indices use _settings, which is cheaper because the node does not have to render
+// their mappings.
 public sealed partial class ElasticsearchClient
 {
     private const string AllFlat = "flat_settings=true&expand_wildcards=all";
@@ -14,7 +14,7 @@ public sealed partial class ElasticsearchClient
 
     public async Task<IReadOnlyList<IndexSettings>> IndexSettingsAsync(CancellationToken cancellation)
     {
-        // Both go at once, so that they share a command of the bastion.
+        // The two requests are sent concurrently, so that they can share one RunCommand call to the bastion.
         var readingPlain = GetAsync<Dictionary<string, WireSettings>>(PlainIndicesPath, cancellation);
         var readingDotted = GetAsync<WireDottedState>(DottedIndicesPath, cancellation);
         await Task.WhenAll(readingPlain, readingDotted);
@@ -29,7 +29,7 @@ public sealed partial class ElasticsearchClient
         ];
     }
 
-    /// <param name="start">The beginning of their names, which has no dot first.</param>
+    /// <param name="start">The prefix of the index names. It must not begin with a dot.</param>
     internal async Task<IReadOnlyList<IndexSettings>> IndexSettingsAsync(string start, CancellationToken cancellation)
     {
         var found = await GetAsync<Dictionary<string, WireSettings>>($"/{Escape(start)}*/_settings?{AllFlat}", cancellation);

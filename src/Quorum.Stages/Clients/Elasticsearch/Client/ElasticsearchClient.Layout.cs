@@ -4,14 +4,11 @@ using Quorum.Clients.Elasticsearch;
 
 namespace Quorum.Elasticsearch;
 
-/// <summary>What a roll needs of one cluster state.</summary>
+/// <summary>The parts of the cluster state that a roll needs.</summary>
 /// <param name="StateUuid">Changes with every state that the master publishes.</param>
 /// <param name="Master">Name of the elected master's node.</param>
 /// <param name="Copies">The copies, sorted by index, by shard, with the primary first, and then by node.</param>
-/// <param name="Indices">
-/// The indices with only these settings: the store type, the number of copies that a write waits for, and where copies
-/// may go.
-/// </param>
+/// <param name="Indices">The indices, with only their store type, <c>wait_for_active_shards</c> and allocation settings.</param>
 public sealed record ClusterLayout(
     string? StateUuid,
     string? Master,
@@ -27,12 +24,12 @@ public sealed record ClusterLayout(
 
     internal IReadOnlyList<FailedCopy> Failed { get; init; } = [];
 
-    /// <summary>The shards that have had data, and whose primary has no node.</summary>
+    /// <summary>The shards that previously held data and whose primary is now unassigned.</summary>
     internal HashSet<(string Index, int Shard)> AwaitingData { get; init; } = [];
 }
 
-// This part reads the cluster state so that a large one costs the master little. _cat/shards would also collect
-// statistics from every shard.
+// This part reads shard placement from the cluster state, in a way that keeps the load on the master low. It avoids _cat/shards, which also
+// collects statistics from every shard.
 public sealed partial class ElasticsearchClient
 {
     private const string EachCopy = "routing_table.indices.*.shards.*";
@@ -56,13 +53,12 @@ public sealed partial class ElasticsearchClient
     public async Task<Coordination> CoordinationAsync(CancellationToken cancellation) =>
         Voting(await GetAsync<WireState>($"/_cluster/state/metadata?filter_path={VotingFields}", cancellation));
 
-    /// <param name="known">The last answer. It is returned as long as the master has published nothing since.</param>
+    /// <param name="known">The previous result. It is returned again if the cluster state has not changed.</param>
     public async Task<ClusterLayout> LayoutAsync(ClusterLayout? known, CancellationToken cancellation) =>
         (await LatestLayoutAsync(known, cancellation)).Layout;
 
-    /// <returns>
-    /// The layout, and the node that says it is the latest. From 9.2 on, that node has not asked the master.
-    /// </returns>
+    /// <returns>The layout, and the node that reported it as current. From 9.2 on, that node responds without contacting the
+    /// master.</returns>
     internal async Task<(ClusterLayout Layout, Uri Node)> LatestLayoutAsync(
         ClusterLayout? known, CancellationToken cancellation)
     {
@@ -71,8 +67,8 @@ public sealed partial class ElasticsearchClient
             var (latest, asked) = await GetWithNodeAsync<WireState>("/_cluster/state/version", cancellation);
             if (latest.StateUuid == known.StateUuid) return (known, asked);
 
-            // A node's own copy is tried first. The node that answers applies the filter, so the master would have to
-            // send it everything, mappings included.
+            // Try the node's local cluster state first. Otherwise the master has to send the node the complete state, including all
+            // mappings, because filter_path is applied only by the responding node.
             var local = await GetAsync<WireState>($"{LayoutPath}&local=true", cancellation);
             var isUpToDate = local.MasterNode is not null
                 && local.ClusterUuid == latest.ClusterUuid

@@ -4,12 +4,12 @@ using Quorum.Foundation;
 
 namespace Quorum.Elasticsearch;
 
-// This part brings indices in from another cluster.
+// This part supports moving indices from another cluster into this one.
 public sealed partial class ElasticsearchClient
 {
     private static readonly TimeSpan ShardNumbersLimit = TimeSpan.FromSeconds(10);
 
-    /// <param name="names">Null means every index whose name does not begin with a dot, outside data streams.</param>
+    /// <param name="names">Null selects all indices, except backing indices of data streams and names that begin with a dot.</param>
     internal async Task<Dictionary<string, IndexDescription>> DescribeIndicesAsync(
         IEnumerable<string>? names, CancellationToken cancellation)
     {
@@ -26,15 +26,15 @@ public sealed partial class ElasticsearchClient
     }
 
     /// <summary>
-    /// Returns the primaries of every index, in the order of their numbers. Elasticsearch lists a copy without its numbers while
-    /// its node and the master disagree on its state, as at each end of a relocation. Further listings fill such gaps.
+    /// Returns the statistics of each index's primaries, sorted by shard number. The request is repeated while statistics are missing.
+    /// Elasticsearch omits them when a node and the master disagree on a shard's state, such as when a relocation starts or finishes.
     /// </summary>
-    /// <param name="needed">The indices whose numbers are needed.</param>
+    /// <param name="needed">The indices whose statistics the caller needs.</param>
     internal async Task<ILookup<string, ShardFacts>> PrimaryFactsAsync(IEnumerable<IndexSettings> needed, CancellationToken cancellation)
     {
         var open = needed.Where(index => !index.IsClosed).ToDictionary(index => index.Name);
         var pauses = Wait.Growing(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(2));
-        var wait = new Wait("the shards' numbers", ShardNumbersLimit, pauses, Clock);
+        var wait = new Wait("the shard statistics", ShardNumbersLimit, pauses, Clock);
         List<ShardFacts> primaries = [];
         await foreach (var _ in wait.LooksAsync(cancellation))
         {
@@ -47,7 +47,7 @@ public sealed partial class ElasticsearchClient
         return primaries.OrderBy(copy => copy.Shard).ToLookup(copy => copy.Index);
     }
 
-    /// <summary>Returns those copies of the indices that came from a snapshot.</summary>
+    /// <summary>Returns the shard copies of these indices that were restored from a snapshot.</summary>
     internal async Task<ILookup<string, ShardOrigin>> RestoredShardsAsync(IEnumerable<string> indices, CancellationToken cancellation)
     {
         const string query = "?format=json&bytes=b&h=index,shard,type,snapshot,bytes_total,bytes_recovered";
@@ -55,7 +55,7 @@ public sealed partial class ElasticsearchClient
         return copies.Where(copy => copy.Type == "snapshot").ToLookup(copy => copy.Index);
     }
 
-    /// <summary>Carries out all the actions in one step.</summary>
+    /// <summary>Applies all alias actions atomically.</summary>
     internal async Task ChangeAliasesAsync(IEnumerable<JsonObject> actions, CancellationToken cancellation)
     {
         var body = new JsonObject { ["actions"] = new JsonArray([.. actions.Select(action => action.DeepClone())]) };
@@ -65,11 +65,11 @@ public sealed partial class ElasticsearchClient
         }
         catch (ElasticsearchException gone) when (gone.Type == "aliases_not_found_exception")
         {
-            // Every action removes an alias that is gone already, as it is when the request was repeated.
+            // The aliases to remove are already gone, for example because this request is a retry.
         }
     }
 
-    /// <summary>7.17 tells the numbers of a hidden index only when it is named.</summary>
+    /// <summary>Lists the primaries. Version 7.17 reports a hidden index's statistics only if the request names that index.</summary>
     private async Task<IEnumerable<ShardFacts>> ListPrimariesAsync(IEnumerable<IndexSettings> needed, CancellationToken cancellation)
     {
         const string query = "?format=json&bytes=b&h=index,shard,prirep,docs,store,seq_no.max";

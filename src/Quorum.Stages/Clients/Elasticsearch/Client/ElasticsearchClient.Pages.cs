@@ -5,7 +5,7 @@ using Quorum.Clients.Elasticsearch;
 
 namespace Quorum.Elasticsearch;
 
-// This part reads all documents of an index or of some shards, in pages that are sized in bytes.
+// This part reads all documents of an index or of some shards. The page size adapts to the size of the documents.
 public sealed partial class ElasticsearchClient
 {
     private const int SampleSize = 16, MostPerPage = 500, MostRestarts = 2;
@@ -17,10 +17,8 @@ public sealed partial class ElasticsearchClient
     public IAsyncEnumerable<FoundDocument> AllDocumentsAsync(string index, int pageSize, CancellationToken cancellation) =>
         ScrollAsync(new(index), pageSize, int.MaxValue, cancellation).SelectMany(page => page);
 
-    /// <param name="take">
-    /// Gets the pages of one consistent view. A scroll cannot change its size and does not follow a shard that moves, so this may be
-    /// called again with all documents from the start.
-    /// </param>
+    /// <param name="take">Consumes the pages of one scroll. If a page is too large or a shard relocates, the scroll must restart, and this
+    /// callback is called again with all documents from the beginning.</param>
     internal async Task<T> ReadDocumentsAsync<T>(
         DocumentQuery query, Func<IAsyncEnumerable<FoundDocument[]>, Task<T>> take, CancellationToken cancellation)
     {
@@ -48,7 +46,7 @@ public sealed partial class ElasticsearchClient
         failure.Call == "POST /_search/scroll"
         && (failure.Status == HttpStatusCode.NotFound || failure.Type == ElasticsearchException.TypePartial);
 
-    /// <returns>The documents if there are only a few; otherwise the size of a page.</returns>
+    /// <returns>All documents if the sample already contains them, and otherwise the page size to use.</returns>
     private async Task<(FoundDocument[]? All, int Size)> SampleAsync(DocumentQuery query, CancellationToken cancellation)
     {
         try
@@ -74,7 +72,7 @@ public sealed partial class ElasticsearchClient
             {
                 yield return [.. hits];
 
-                // Not repeated: the next call would skip a page whose answer was lost.
+                // A scroll request is never retried, because the retry would skip the page whose response was lost.
                 var next = new JsonObject { ["scroll"] = KeepAlive, ["scroll_id"] = page.ScrollId };
                 page = await PageAsync(PageCall("/_search/scroll", next, mostBytes) with { MayRepeat = false }, cancellation);
             }

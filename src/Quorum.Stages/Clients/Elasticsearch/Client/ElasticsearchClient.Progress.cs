@@ -2,7 +2,7 @@ using Quorum.Clients.Elasticsearch;
 
 namespace Quorum.Elasticsearch;
 
-// How far snapshots and recoveries have come.
+// This part reads the progress of snapshots and recoveries.
 public sealed partial class ElasticsearchClient
 {
     private const string EachEntry = "snapshots.snapshots";
@@ -30,7 +30,8 @@ public sealed partial class ElasticsearchClient
     }
 
     /// <summary>
-    /// No decision may depend on this. On 8.19 it reads the repository for each saved shard whose node has restarted, and can time out.
+    /// Reads the progress of running snapshots. No decision may depend on this call, because it can time out: version 8.19 reads the
+    /// repository for each finished shard whose node has restarted.
     /// </summary>
     internal async Task<IReadOnlyList<SnapshotProgress>> SnapshotProgressAsync(CancellationToken cancellation)
     {
@@ -55,7 +56,7 @@ public sealed partial class ElasticsearchClient
     {
         var bytes = status.Stats?.Incremental?.SizeInBytes ?? 0;
 
-        // Elasticsearch leaves this out once every file is copied.
+        // Elasticsearch omits the "processed" field once every file is copied.
         var copied = status.Stats?.Processed?.SizeInBytes ?? bytes;
         return new(status.Snapshot, bytes, copied, status.ShardsStats?.Done ?? 0);
     }

@@ -1,13 +1,13 @@
 namespace Quorum.Elasticsearch;
 
-// This part reads the master's queue, as far as Quorum's own users may see it.
+// This part reads the master's pending tasks, as far as the privileges of Quorum's users allow.
 public sealed partial class ElasticsearchClient
 {
     /// <summary>
-    /// Reads the cluster's health, not the queue itself. The right to the queue includes the running tasks, which show
-    /// documents.
+    /// Derives the oldest pending task from the cluster health. The pending tasks API is not used, because its privilege also allows
+    /// listing running tasks, which can expose documents.
     /// </summary>
-    /// <returns>The task that has waited longest; nothing when the queue is empty.</returns>
+    /// <returns>The task that has waited longest, or an empty list if no task is pending.</returns>
     internal async Task<IReadOnlyList<PendingTask>> OldestPendingTaskAsync(CancellationToken cancellation)
     {
         var queue = await GetAsync<WireQueue>("/_cluster/health", cancellation);

@@ -3,7 +3,7 @@ using Quorum.Clients.Elasticsearch;
 
 namespace Quorum.Elasticsearch;
 
-// This part takes copies and votes away from nodes.
+// This part moves shards off nodes and excludes nodes from the voting configuration.
 public sealed partial class ElasticsearchClient
 {
     public const string ExcludedNames = "cluster.routing.allocation.exclude._name";
@@ -11,11 +11,12 @@ public sealed partial class ElasticsearchClient
     private const string VotingExclusions = "/_cluster/voting_config_exclusions";
 
     /// <summary>
-    /// The wait is short, because the caller holds a lock that it must renew. The exclusion stays when the time is up.
+    /// The timeout of a voting exclusion request. It is short because the caller must keep renewing its lock. The exclusion remains in
+    /// effect after a timeout.
     /// </summary>
     private static readonly TimeSpan ExclusionWait = TimeSpan.FromSeconds(5);
 
-    /// <summary>Tells the cluster that this node will leave for good, so that it moves its copies away.</summary>
+    /// <summary>Registers a node shutdown of type <c>remove</c>, so that the cluster moves all shards off the node.</summary>
     public Task PutRemovalAsync(string nodeId, string reason, CancellationToken cancellation)
     {
         var body = new JsonObject { ["type"] = "remove", ["reason"] = reason };
@@ -23,8 +24,8 @@ public sealed partial class ElasticsearchClient
     }
 
     /// <summary>
-    /// Changes which nodes may hold no copies. If there is a transient value, it changes that one, because it hides the
-    /// persistent one.
+    /// Changes the list of nodes that are excluded from shard allocation. If a transient setting exists, this updates it instead of the
+    /// persistent setting that it overrides.
     /// </summary>
     public async Task ChangeExcludedNamesAsync(
         Func<string[], IEnumerable<string>> change, CancellationToken cancellation)
@@ -39,7 +40,10 @@ public sealed partial class ElasticsearchClient
         await ChangeAsync(HttpMethod.Put, "/_cluster/settings", new JsonObject { [kind] = value }, cancellation);
     }
 
-    /// <summary>Returns the names that the masters' <c>elasticsearch.yml</c> excludes, even while a cluster setting hides them.</summary>
+    /// <summary>
+    /// Returns the node names that the masters' <c>elasticsearch.yml</c> excludes from allocation, even if a cluster setting overrides that
+    /// list.
+    /// </summary>
     internal async Task<string[]> ConfiguredExcludedNamesAsync(CancellationToken cancellation)
     {
         var masters = (await NodesAsync(cancellation)).Where(node => node.Roles.Contains("master"));
@@ -66,7 +70,7 @@ public sealed partial class ElasticsearchClient
             .ToDictionary(shard => shard.Key, shard => shard.Max(copy => copy.Store) ?? 0);
     }
 
-    /// <summary>Tells why no other node takes this node's copy, with one example for each kind of reason.</summary>
+    /// <summary>Explains why a shard copy cannot move off this node, with one example for each allocation decider.</summary>
     public async Task<string> WhyStuckAsync(
         string index, int shard, bool primary, string node, CancellationToken cancellation)
     {
@@ -83,7 +87,7 @@ public sealed partial class ElasticsearchClient
         var reasons = from target in wire.NodeAllocationDecisions ?? []
                       from decider in target.Deciders ?? []
                       where decider.Decision == "NO"
-                      group $"not to {target.NodeName}: {decider.Explanation}" by decider.Decider into kind
+                      group $"cannot move to {target.NodeName}: {decider.Explanation}" by decider.Decider into kind
                       select kind.First();
         return string.Join("; ", reasons.DefaultIfEmpty(wire.MoveExplanation ?? "Elasticsearch gives no reason"));
     }

@@ -4,11 +4,9 @@ using Quorum.Clients.Elasticsearch;
 
 namespace Quorum.Elasticsearch;
 
-/// <summary>What a snapshot holds. Elasticsearch does not tell the settings of its indices.</summary>
-/// <param name="Version">
-/// The version that wrote it. From 8.11 on, this names the releases that share its format, such as
-/// <c>8.16.0-8.16.6</c>, or that format's number.
-/// </param>
+/// <summary>The contents of a snapshot. Index settings are missing because Elasticsearch does not report them.</summary>
+/// <param name="Version">The Elasticsearch version that wrote the snapshot. From 8.11 on, this is either a range of releases with the same
+/// snapshot format, such as <c>8.16.0-8.16.6</c>, or the number of that format.</param>
 /// <param name="Indices">All its indices, including those of data streams and features.</param>
 public sealed record SnapshotContent(string Snapshot, string State, IReadOnlyList<string> Indices, string Version = "")
 {
@@ -38,7 +36,7 @@ public sealed record SnapshotFailure(string Index);
 /// <param name="SizeInBytes">The size of the primaries.</param>
 public sealed record IndexDetail(int ShardCount, long SizeInBytes);
 
-/// <summary>What one call restores.</summary>
+/// <summary>The options of one restore request.</summary>
 /// <param name="Names">Indices and data streams.</param>
 /// <param name="As">
 /// The new name, with <c>$1</c> for the old one. A renamed copy has no aliases and no lifecycle policy.
@@ -52,26 +50,26 @@ public sealed record RestoreOrder(IReadOnlyList<string> Names, string? As = null
     /// <summary>Index settings that are not restored.</summary>
     internal IReadOnlyList<string> Ignored { get; init; } = [];
 
-    /// <summary>False leaves the snapshot's aliases out. A closed index that is overwritten keeps its own.</summary>
+    /// <summary>Whether to restore the snapshot's aliases. If false, an overwritten closed index keeps its existing aliases.</summary>
     internal bool Aliases { get; init; } = true;
 
-    /// <summary>Index settings that replace the snapshot's, or null.</summary>
+    /// <summary>Index settings that override the settings in the snapshot, or null.</summary>
     internal JsonObject? Settings { get; init; }
 }
 
 // This part restores from a snapshot.
 public sealed partial class ElasticsearchClient
 {
-    /// <summary>A request line holds 4 KiB, which includes the API and the query.</summary>
+    /// <summary>The space for index names in a URL. The complete request line, with API path and query, is limited to 4 KiB.</summary>
     private const int NameBytesPerPath = 3500;
 
-    /// <summary>The master changes this many indices well within a request's time.</summary>
+    /// <summary>The maximum number of indices in one request, chosen so that the master finishes well before the timeout.</summary>
     private const int NamesPerPath = 100;
 
-    /// <summary>Starts a restore. Elasticsearch accepts all of it or nothing.</summary>
+    /// <summary>Starts a restore. Elasticsearch either accepts or rejects the entire request.</summary>
     public Task RestoreAsync(string repository, string snapshot, RestoreOrder order, CancellationToken cancellation)
     {
-        // An empty list would mean all.
+        // Elasticsearch treats an empty list as "all", so "-*" and "none" are used to select nothing.
         var body = new JsonObject
         {
             ["indices"] = JsonSerializer.SerializeToNode(order.Names.DefaultIfEmpty("-*")),
@@ -99,7 +97,7 @@ public sealed partial class ElasticsearchClient
             await ChangeAsync(HttpMethod.Put, $"/{Escape(some)}/_settings", settings, cancellation);
     }
 
-    /// <summary>Joins the names by commas, into as few texts as fit into a path each.</summary>
+    /// <summary>Splits the names into comma-separated batches, each short enough for a request path.</summary>
     internal static IEnumerable<string> InBatches(IEnumerable<string> names)
     {
         var all = names.ToList();
@@ -107,7 +105,7 @@ public sealed partial class ElasticsearchClient
         return all.Chunk(Math.Clamp(NameBytesPerPath / longest, 1, NamesPerPath)).Select(some => string.Join(',', some));
     }
 
-    /// <summary>Makes the cluster forget the repository. Its files stay.</summary>
+    /// <summary>Unregisters the repository without deleting its files.</summary>
     public Task DeleteRepositoryAsync(string name, CancellationToken cancellation) =>
         DeleteAsync($"/_snapshot/{Escape(name)}", cancellation);
 
@@ -118,7 +116,7 @@ public sealed partial class ElasticsearchClient
         return byKind.SelectMany(kind => kind.Value).Select(each => each.Name).ToHashSet();
     }
 
-    /// <summary>Tells why no node has this copy, in Elasticsearch's words.</summary>
+    /// <summary>Returns Elasticsearch's explanation of why this shard copy is unassigned.</summary>
     public async Task<string> WhyUnassignedAsync(ShardCopy copy, CancellationToken cancellation)
     {
         var said = await ExplainAsync(copy.Index, copy.Shard, copy.Primary, cancellation);

@@ -5,7 +5,7 @@ namespace Quorum.Elasticsearch;
 // This part reads synonym sets and stored scripts. Unlike other definitions, neither has a GET that returns them all.
 public sealed partial class ElasticsearchClient
 {
-    /// <summary>Elasticsearch refuses a page of sets or rules that ends beyond this.</summary>
+    /// <summary>The paging limit of the synonyms API. Elasticsearch rejects a request for sets or rules beyond this position.</summary>
     internal const int MostSynonyms = 10_000;
 
     /// <returns>Null before Elasticsearch 8.10. A set without rules may be left out.</returns>
@@ -18,7 +18,9 @@ public sealed partial class ElasticsearchClient
         return [.. sets.Select(set => $"{set!["synonyms_set"]}")];
     }
 
-    /// <summary>Returns the body of the set's PUT. It also has <c>count</c> if the set has more rules than one can read.</summary>
+    /// <summary>
+    /// Returns a synonym set in the format of a PUT body. A <c>count</c> field is added if the set has too many rules to read.
+    /// </summary>
     /// <returns>Empty when there is no such set; null before Elasticsearch 8.10.</returns>
     internal async Task<JsonObject?> SynonymSetAsync(string name, CancellationToken cancellation)
     {
@@ -31,7 +33,9 @@ public sealed partial class ElasticsearchClient
         return body;
     }
 
-    /// <summary>Makes each copy read its synonym sets again, and forget the answers that it gave without them.</summary>
+    /// <summary>
+    /// Reloads the search analyzers of the indices and clears their request caches, so that searches use the new synonyms.
+    /// </summary>
     internal async Task ReloadSynonymsAsync(IEnumerable<string> indices, CancellationToken cancellation)
     {
         foreach (var some in InBatches(indices).Select(Escape))
@@ -41,7 +45,7 @@ public sealed partial class ElasticsearchClient
         }
     }
 
-    /// <summary>Returns the body of each script's PUT, by its name. Search templates are stored scripts.</summary>
+    /// <summary>Returns all stored scripts and search templates by name, each in the format of a PUT body.</summary>
     internal async Task<JsonObject> StoredScriptsAsync(CancellationToken cancellation)
     {
         var state = await GetAsync<JsonObject>("/_cluster/state/metadata?filter_path=metadata.stored_scripts", cancellation);

@@ -7,7 +7,7 @@ using Quorum.Clients.Elasticsearch;
 
 namespace Quorum.Elasticsearch;
 
-// This part mends an index that has lost shards.
+// This part repairs an index that has lost shards.
 public sealed partial class ElasticsearchClient
 {
 
@@ -25,15 +25,18 @@ public sealed partial class ElasticsearchClient
             Why: $"{said["allocate_explanation"] ?? "it has a primary again"}");
     }
 
-    /// <summary>Returns true when the first shard's replica only waits for other recoveries to end.</summary>
+    /// <summary>Returns true if the shard's replica is only waiting for other recoveries to finish.</summary>
     internal async Task<bool> IsReplicaThrottledAsync(string index, int shard, CancellationToken cancellation) =>
         $"{(await ExplainAsync(index, shard, primary: false, cancellation))["can_allocate"]}" == "throttled";
 
-    /// <summary>A replica can wait for the node that the balancer has chosen, although another node could take it now.</summary>
+    /// <summary>
+    /// Returns true if some node can accept the shard's replica. The replica may still be unassigned, because it waits for the particular
+    /// node that the shard balancer has chosen.
+    /// </summary>
     internal async Task<bool> HasPlaceForReplicaAsync(string index, int shard, CancellationToken cancellation) =>
         $"{(await ExplainAsync(index, shard, primary: false, cancellation))["can_allocate"]}" is "throttled" or "yes";
 
-    /// <returns>The name of a node that has readable files of the shard; null when none has.</returns>
+    /// <returns>The name of a node that has a readable copy of the shard, or null if there is none.</returns>
     private static string? HolderOfACopy(JsonObject explanation)
     {
         var nodes = explanation["node_allocation_decisions"] as JsonArray ?? [];
@@ -45,8 +48,8 @@ public sealed partial class ElasticsearchClient
         store?["allocation_id"] is not null && store["store_exception"] is null;
 
     /// <summary>
-    /// Versions before 9 answer a reroute with the whole cluster state, which the filter leaves out. Version 8 also
-    /// logs the request as deprecated unless it has <c>metric=none</c>, a parameter that version 9 no longer needs.
+    /// Returns the path of a reroute request. The filter drops the complete cluster state that versions before 9 include in the response.
+    /// Version 8 also gets <c>metric=none</c>, which avoids a deprecation warning.
     /// </summary>
     private async Task<string> ReroutePathAsync(CancellationToken cancellation)
     {
@@ -72,7 +75,7 @@ public sealed partial class ElasticsearchClient
         return ChangeAsync(HttpMethod.Put, $"/{Escape(index)}/_settings", withoutBlock, cancellation);
     }
 
-    /// <summary>It does not wait for the shards, because a lost one never starts.</summary>
+    /// <summary>Returns without waiting for active shards, because a lost shard would never become active.</summary>
     internal Task OpenIndexAsync(string index, CancellationToken cancellation) =>
         ChangeAsync(HttpMethod.Post, $"/{Escape(index)}/_open?wait_for_active_shards=0", null, cancellation);
 
@@ -99,11 +102,11 @@ public sealed partial class ElasticsearchClient
         return StartAsync(HttpMethod.Post, repository, snapshot, "/_restore", body, cancellation);
     }
 
-    /// <summary>Elasticsearch waits a minute for a missing primary, and answers only then.</summary>
+    /// <summary>Refreshes a red index. The timeout is long because Elasticsearch waits a minute for a missing primary.</summary>
     internal Task RefreshRedIndexAsync(string index, CancellationToken cancellation) =>
         ChangeAsync(HttpMethod.Post, $"/{Escape(index)}/_refresh", null, cancellation, TimeSpan.FromMinutes(2));
 
-    /// <summary>Returns how often each assigned copy was refreshed, by shard and node. A node may give no count.</summary>
+    /// <summary>Returns the refresh count of each assigned copy, by shard and node. The count is null if the node reports none.</summary>
     internal async Task<Dictionary<string, long?>> RefreshCountsAsync(string index, CancellationToken cancellation)
     {
         var path = $"/_cat/shards/{Escape(index)}?format=json&h=shard,id,refresh.external_total";
@@ -132,12 +135,12 @@ public sealed partial class ElasticsearchClient
         };
         var answer = await SendAsync<JsonObject>(call, cancellation);
 
-        // A conflict means that the call was repeated, and the document is there already.
+        // A version conflict is ignored. It means that an earlier attempt has already written the document.
         var items = answer["items"]!.AsArray().Select(item => item!["index"]!);
         var refused = items.FirstOrDefault(item => (int)item["status"]! is >= 300 and not (int)HttpStatusCode.Conflict);
         if (refused is null) return;
 
-        // The reason is left out, because it may quote the document.
+        // Elasticsearch's error reason is omitted because it may quote the document.
         var status = (HttpStatusCode)(int)refused["status"]!;
         var type = $"{refused["error"]?["type"]}";
         throw new ElasticsearchException(call.Name, Nodes[0], status, type, "a document was refused");

@@ -5,7 +5,7 @@ using Quorum.Clients.Elasticsearch;
 
 namespace Quorum.Elasticsearch;
 
-// This part lists snapshots. Each one names all its indices, so a repository's whole list can have hundreds of megabytes.
+// This part lists snapshots in pages. Each snapshot lists all its indices, so a complete listing can be hundreds of megabytes.
 public sealed partial class ElasticsearchClient
 {
     internal const string AllSnapshots = "_all";
@@ -16,27 +16,29 @@ public sealed partial class ElasticsearchClient
     private const string HeadFields = "next,snapshots.snapshot,snapshots.state,snapshots.version,snapshots.start_time_in_millis"
         + ",snapshots.end_time_in_millis,snapshots.include_global_state,snapshots.shards,snapshots.metadata.policy";
 
-    /// <summary>Before 8.3, only the filter keeps the names out of the answer.</summary>
+    /// <summary>
+    /// True for versions before 8.3, which reject <c>index_names=false</c>. There, only <c>filter_path</c> can omit the index names.
+    /// </summary>
     private bool _alwaysListsIndices;
 
     public Task<IReadOnlyList<SnapshotInfo>> SnapshotsAsync(string repository, CancellationToken cancellation) =>
         SnapshotsAsync(repository, AllSnapshots, cancellation);
 
-    /// <param name="name">A name that no snapshot has gives an empty list.</param>
+    /// <param name="name">The snapshot name. The result is empty if no such snapshot exists.</param>
     internal async Task<IReadOnlyList<SnapshotInfo>> SnapshotsAsync(string repository, string name, CancellationToken cancellation) =>
         await NewestFirstAsync<WireSnapshot>(repository, name, withIndices: true, cancellation)
             .Select(each => InfoOf(repository, each))
             .Reverse()
             .ToListAsync(cancellation);
 
-    /// <summary>Lists snapshots without their indices, the newest first. It reads only the pages that the caller takes.</summary>
+    /// <summary>Lists snapshots without their indices, newest first. Pages are fetched only as the caller enumerates them.</summary>
     /// <param name="names">Names and patterns, joined by commas.</param>
     internal IAsyncEnumerable<SnapshotInfo> SnapshotHeadsAsync(string repository, string names, CancellationToken cancellation) =>
         NewestFirstAsync<WireSnapshot>(repository, names, withIndices: false, cancellation).Select(each => InfoOf(repository, each));
 
     /// <summary>
-    /// Lists the snapshots that began since then, without their indices and the newest first. Elasticsearch reads only these from the
-    /// repository, whereas for a page of any size it reads all.
+    /// Lists the snapshots that started since the given time, newest first and without their indices. This is cheaper than paging, because
+    /// Elasticsearch reads every snapshot in the repository to build even a small page.
     /// </summary>
     internal async Task<List<SnapshotInfo>> SnapshotHeadsSinceAsync(string repository, DateTimeOffset since, CancellationToken cancellation)
     {
@@ -58,7 +60,7 @@ public sealed partial class ElasticsearchClient
     /// <summary>Lists snapshots with their indices but without sizes, the newest first.</summary>
     internal IAsyncEnumerable<SnapshotContent> ContentsOfAsync(string repository, string names, CancellationToken cancellation) =>
         NewestFirstAsync<SnapshotContent>(repository, names, withIndices: true, cancellation)
-            // Most snapshots have the same indices, so each name is kept once.
+            // Index names are interned to save memory, because most snapshots contain the same indices.
             .Select(each => each with { Indices = [.. each.Indices.Select(string.Intern)] });
 
     private static SnapshotInfo InfoOf(string repository, WireSnapshot each) =>
