@@ -5,10 +5,10 @@ using Quorum.Secrets;
 
 namespace Quorum.Cluster;
 
-/// <summary>Asks the cluster whether it can do without the volumes of some slots.</summary>
+/// <summary>Checks whether every shard has an active copy outside the given slots, so that their volumes are not needed.</summary>
 internal sealed class OtherCopies(StageContext context)
 {
-    /// <returns>False also when the cluster cannot tell. Only a cluster with a master lists its shards.</returns>
+    /// <returns>False if a shard has no other copy, or if the shards cannot be listed, for example because there is no master.</returns>
     public async Task<bool> AreWholeAsync(IReadOnlyCollection<string> without, CancellationToken cancellation)
     {
         try

@@ -12,7 +12,7 @@ using Quorum.Secrets;
 
 namespace Quorum.Pipeline;
 
-/// <summary>A cluster whose infrastructure exists. It puts together the classes that each do one job for it.</summary>
+/// <summary>A cluster whose infrastructure exists. It provides the cluster's connections, secrets, slots and logs.</summary>
 public sealed partial class ProvisionedCluster(StageContext context, InfraOutputs infra)
 {
     private readonly ConcurrentDictionary<(ClusterLogin?, string), ElasticsearchClient> _clients = [];
@@ -21,7 +21,7 @@ public sealed partial class ProvisionedCluster(StageContext context, InfraOutput
 
     public bool ThroughSsm => Connections.ThroughSsm;
 
-    /// <summary>The slots as they are, whatever they run.</summary>
+    /// <summary>A roll goal that lists the current slots and changes nothing.</summary>
     public Goal PresentGoal => Site.Present;
 
     internal StageContext Context => context;
@@ -53,7 +53,7 @@ public sealed partial class ProvisionedCluster(StageContext context, InfraOutput
 
     public ElasticsearchClient Connect(ClusterLogin? login, IReadOnlyList<Uri> nodes)
     {
-        // A new client first looks for a member of the cluster. By RunCommand that takes a second or two.
+        // RunCommand clients are reused, because a new client needs a second or two to find a cluster member.
         var key = (login, string.Join(' ', nodes));
         if (_clients.GetValueOrDefault(key) is { ByCommands: true } known) return known;
 
@@ -65,7 +65,7 @@ public sealed partial class ProvisionedCluster(StageContext context, InfraOutput
     public async Task<ElasticsearchClient> ClientAsync(ClusterUse use, CancellationToken cancellation) =>
         Connect(await LoginAsync(use, cancellation), await NodesAsync(cancellation));
 
-    /// <summary>Returns a function that makes clients, for code that learns the nodes' addresses only later.</summary>
+    /// <summary>Returns a client factory, for code that learns the nodes' addresses only later.</summary>
     public async Task<Func<IReadOnlyList<Uri>, ElasticsearchClient>> ConnectorAsync(
         ClusterUse use, CancellationToken cancellation)
     {
@@ -97,14 +97,14 @@ public sealed partial class ProvisionedCluster(StageContext context, InfraOutput
     internal async Task<RollPlan> PlanAsync(Goal goal, ClusterUse use, CancellationToken cancellation) =>
         Planner.PlanRoll(await ObserveAsync(goal, use, cancellation), goal, RollPolicies.For(context.Settings));
 
-    /// <summary>Tells within seconds what is wrong with a cluster that does not answer.</summary>
-    /// <returns>Null when it answers, and when it has not formed yet.</returns>
+    /// <summary>Returns the reason why the cluster is unreachable, within a few seconds.</summary>
+    /// <returns>Null if the cluster responds or has not formed yet.</returns>
     public Task<string?> WhyAwayAsync(CancellationToken cancellation) => WhyAwayAsync(ClusterUse.Deploy, cancellation);
 
     internal async Task<string?> WhyAwayAsync(ClusterUse use, CancellationToken cancellation) =>
         (await SurveyAsync(use, cancellation)).WhyAway;
 
-    /// <summary>Asks the nodes whether they have a master, and how many of them are in its cluster.</summary>
+    /// <summary>Checks whether the nodes have an elected master, and how many nodes have joined the cluster.</summary>
     internal Task<(string? WhyAway, int Members)> SurveyAsync(ClusterUse use, CancellationToken cancellation) =>
         context.Facts.ReadAsync<(string?, int)>(new(Topic.Conclusion, (this, use)), async () =>
         {

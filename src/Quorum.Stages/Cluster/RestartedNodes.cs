@@ -30,7 +30,7 @@ internal static class RestartedNodes
         }
         catch (Exception) when (!cancellation.IsCancellationRequested)
         {
-            // A starting node may answer with any error. The command reports those that last.
+            // A starting node may return any error. If the error persists, the command reports it later.
             return false;
         }
     }

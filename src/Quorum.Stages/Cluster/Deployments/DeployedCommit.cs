@@ -5,47 +5,53 @@ using Quorum.Foundation;
 namespace Quorum.Cluster.Deployments;
 
 /// <summary>
-/// The commit that something was deployed from, as the records keep it:
+/// The commit that a part of the cluster was deployed from. It is stored in the format
 /// <c>ID [edited-in PLACE] [made TIME] [after ID TIME] [base ID] [files HASH] [edits HASH]</c>.
 /// </summary>
-/// <param name="EditedIn">Names the checkout whose uncommitted edits or typed options went with it. It is null without any.</param>
+/// <param name="EditedIn">Identifies the checkout if the deployment included uncommitted edits or command-line options. Otherwise
+/// null.</param>
 internal sealed record DeployedCommit(DatedCommit Commit, string? EditedIn = null)
 {
     private const string Edited = "edited-in", Made = "made", After = "after", OfMain = "base", OfFiles = "files", OfEdits = "edits";
     private const int ShortestId = 40;
 
-    /// <summary>These only say how a run checks the cluster, so the commit still has all that was deployed.</summary>
+    /// <summary>Options that only affect how a run verifies the cluster. They do not count as deviations from the commit.</summary>
     private static readonly string[] OptionsOfChecks = ["--write-probe", "--write-proof"];
 
     public string Id => Commit.Id;
 
     /// <summary>
-    /// The newer commit from which a deployment has gone back to this one. The commits between the two are still older
-    /// than what the cluster has had.
+    /// The newer commit that was deployed before someone deployed this older commit. It is kept so that the commits in between are still
+    /// recognized as outdated.
     /// </summary>
     public DatedCommit? WentBackFrom { get; init; }
 
     public DatedCommit Newest => WentBackFrom ?? Commit;
 
-    /// <summary>The commit at which it has left the main branch. It outlives a squash. Null when the main branch had it.</summary>
+    /// <summary>
+    /// The merge base with the main branch, which still exists after a squash merge. Null if the commit was on the main branch.
+    /// </summary>
     public string? Base { get; init; }
 
-    /// <summary>As <see cref="Checkout.FilesOf"/>. Earlier releases did not note it.</summary>
+    /// <summary>The hash of the cluster's files, from <see cref="Checkout.FilesOf"/>. Earlier releases did not record it.</summary>
     public string? Files { get; init; }
 
-    /// <summary>As <see cref="Checkout.Edits"/>. It is null without edits, and with typed options, which no commit can match.</summary>
+    /// <summary>
+    /// The hash of the uncommitted edits, from <see cref="Checkout.Edits"/>. Null if there were none. Also null if command-line options
+    /// were used, because no commit can match such a deployment.
+    /// </summary>
     public string? Edits { get; init; }
 
     /// <summary>Returns the record for a deployment from this checkout.</summary>
-    /// <param name="before">The record that it replaces.</param>
-    /// <returns>Null for a checkout without git, and for one without a commit.</returns>
+    /// <param name="before">The record of the previous deployment.</param>
+    /// <returns>Null if the folder is not a git repository or has no commit.</returns>
     public static DeployedCommit? Of(string root, MainBranch main, DeployedCommit? before = null)
     {
         var checkout = new Checkout(root);
         var head = checkout.Head();
         if (head is null) return null;
 
-        // A workflow puts files of its own into the checkout, and its options stand in the repository.
+        // A workflow on the main branch never counts as edited. It generates its extra files itself, and its options are committed.
         var isTyped = Invocation.Current?.Shaping(Advice.Deploy).Any(option => !OptionsOfChecks.Contains(option.Name)) == true;
         var isEdited = !main.IsCheckedOut && (isTyped || checkout.IsDirty());
         var fork = main.IsCheckedOut ? head : checkout.ForkWithBranch(main.Name);
@@ -58,7 +64,7 @@ internal sealed record DeployedCommit(DatedCommit Commit, string? EditedIn = nul
         };
     }
 
-    /// <returns>Null for a text that names no commit. Words that a later release adds are ignored.</returns>
+    /// <returns>Null if the text does not start with a commit id. Unknown fields from later releases are ignored.</returns>
     public static DeployedCommit? Parse(string? text)
     {
         var words = (text ?? "").Split(' ');
@@ -79,7 +85,7 @@ internal sealed record DeployedCommit(DatedCommit Commit, string? EditedIn = nul
         string? Behind(string word, int distance = 1) => rest.SkipWhile(each => each != word).ElementAtOrDefault(distance);
     }
 
-    /// <summary>Says whether the uncommitted edits that were deployed, if there were any, are this checkout's.</summary>
+    /// <summary>Returns true if no uncommitted edits were deployed, or if they came from this checkout.</summary>
     public bool HasItsEditsIn(string root) => EditedIn is null || EditedIn == PlaceOf(root);
 
     public override string ToString()
@@ -98,6 +104,9 @@ internal sealed record DeployedCommit(DatedCommit Commit, string? EditedIn = nul
     private static long? Seconds(string? word) =>
         long.TryParse(word, NumberStyles.None, CultureInfo.InvariantCulture, out var seconds) ? seconds : null;
 
-    /// <summary>A hash, because roles that only read may see the parameter, and a path can name a person.</summary>
+    /// <summary>
+    /// Identifies a checkout by machine and path. The value is hashed because a path can contain a person's name, and read-only roles can
+    /// see the record.
+    /// </summary>
     private static string PlaceOf(string root) => ShortHash.Of($"{Environment.MachineName} {Path.GetFullPath(root)}");
 }

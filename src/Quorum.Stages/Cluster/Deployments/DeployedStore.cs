@@ -10,8 +10,8 @@ using Quorum.Settings;
 namespace Quorum.Cluster.Deployments;
 
 /// <summary>
-/// Keeps <see cref="Deployed"/> and the history for one run. It also keeps the one commit that former releases read and write, so that
-/// their guard still works. Only the holder of the lock writes.
+/// Reads and writes <see cref="Deployed"/> and the deployment history. It also updates the single commit record that older Quorum releases
+/// use, so that their commit check keeps working. Only the lock holder may write.
 /// </summary>
 internal sealed class DeployedStore(RecordStore records, QuorumSettings settings, IClock clock, Facts facts)
 {
@@ -40,12 +40,13 @@ internal sealed class DeployedStore(RecordStore records, QuorumSettings settings
         var record = await WithHistoryAsync(await ReadAsync(cancellation), cancellation);
         if (record.History.Damage is null) return record;
 
-        // Without the lock, another run may have overwritten the chunks since the pointer was read.
+        // The history may only look damaged because another run rewrote it during this unlocked read, so read it once more.
         facts.Discard();
         return await WithHistoryAsync(await ReadAsync(cancellation), cancellation);
     }
 
-    /// <param name="isDone">False before the update, which may raise a retention and then fail.</param>
+    /// <param name="isDone">False for the call before the stack update. That call is needed because an update can increase a retention
+    /// period and then fail.</param>
     public Task NoteStackAsync(Manifest manifest, bool isDone, CancellationToken cancellation) => ChangeAsync(
         now =>
         {
@@ -57,7 +58,10 @@ internal sealed class DeployedStore(RecordStore records, QuorumSettings settings
         cancellation,
         next => next.Stack);
 
-    /// <summary>Call this before anything is applied, so that an interrupted run leaves what it has ended protected.</summary>
+    /// <summary>
+    /// Records the deployment. Call this before applying anything, so that an older checkout cannot restore what an interrupted run has
+    /// already revoked.
+    /// </summary>
     public Task NoteDefinitionsAsync(string content, Manifest manifest, CancellationToken cancellation) => ChangeAsync(
         now =>
         {
@@ -69,7 +73,8 @@ internal sealed class DeployedStore(RecordStore records, QuorumSettings settings
         next => next.Definitions);
 
     /// <inheritdoc cref="NoteDefinitionsAsync"/>
-    /// <param name="keepsEarlier">The checkout lacks the logins of an interrupted deployment, whose commit must stay on record.</param>
+    /// <param name="keepsEarlier">True to keep an interrupted deployment's commit on record, because this checkout lacks that deployment's
+    /// logins.</param>
     public Task NoteLoginsAsync(string content, bool keepsEarlier, CancellationToken cancellation) => ChangeAsync(
         now =>
         {
@@ -81,28 +86,29 @@ internal sealed class DeployedStore(RecordStore records, QuorumSettings settings
         cancellation,
         next => next.Logins);
 
-    /// <param name="running">Is empty when an earlier run has stopped the nodes, and has noted their versions then.</param>
+    /// <param name="running">The Elasticsearch versions of the running nodes. Empty if an earlier run already recorded them and stopped the
+    /// nodes.</param>
     public Task NoteVolumesAsync(IReadOnlyList<string> running, CancellationToken cancellation) => ChangeAsync(
         now => running.Count == 0 ? now : new(now.Deployed with { KeptVersions = [.. running] }, now.History with { RollbackPoint = null }),
         cancellation);
 
-    /// <summary>Changes this run's entry, if it has one.</summary>
+    /// <summary>Updates this run's history entry, if it has one.</summary>
     public Task AmendAsync(Func<HistoryEntry, HistoryEntry> amend, CancellationToken cancellation) => Entry is { } entry
         ? ChangeAsync(now => now with { History = now.History.With(amend(entry)) }, cancellation)
         : Task.CompletedTask;
 
-    /// <summary>Returns a part as this checkout deploys it. A folder without git leaves the last known commit as it is.</summary>
+    /// <summary>Creates the record of a part that this checkout deploys. Outside a git repository, the last known commit is kept.</summary>
     public DeployedPart Own(string content, Manifest? manifest, DeployedPart? before)
     {
         var commit = DeployedCommit.Of(settings.Root, MainBranch.Of(settings), before?.Commit);
         return new(content, commit?.ToString() ?? before?.From, QuorumRelease.Own) { Manifest = manifest?.Id };
     }
 
-    /// <summary>Returns the number that this run's entry has, or would get.</summary>
+    /// <summary>Returns the number of this run's open history entry, or otherwise the next free number.</summary>
     public int NumberIn(Deployed deployed) => Entry is { Result: null } open ? open.Number : (deployed.History?.Last ?? 0) + 1;
 
     /// <summary>Applies one step to the record, and writes only what has changed.</summary>
-    /// <param name="mirrored">Chooses the part whose commit former releases are to see.</param>
+    /// <param name="mirrored">Selects the part whose commit is copied to the record that older Quorum releases read.</param>
     public async Task ChangeAsync(
         Func<DeploymentRecord, DeploymentRecord> step, CancellationToken cancellation, Func<Deployed, DeployedPart?>? mirrored = null)
     {
@@ -161,7 +167,8 @@ internal sealed class DeployedStore(RecordStore records, QuorumSettings settings
         var own = RecordStore.Parse<Deployed>(text, HistoryStore.Format) ?? new() { IsDamaged = text is not null };
         if (DeployedCommit.Parse(commit) is null || own.Mirrored?.Contains(ShortHash.Of(commit!)) == true) return (own, commit);
 
-        // A former release deploys all parts at once. The releases stay, so that the next update can tell what it took back.
+        // An older Quorum release deployed last, and it always deploys all parts together. The recorded release numbers are kept, so that
+        // the next update can tell what the older release reverted.
         DeployedPart? Former(DeployedPart? part) => new(From: commit, Release: part?.Release);
         var parts = new Deployed { Stack = Former(own.Stack), Nodes = Former(own.Nodes), Definitions = Former(own.Definitions) };
         return (parts with { KeptVersions = own.KeptVersions, Mirrored = [ShortHash.Of(commit!)], IsDamaged = own.IsDamaged }, commit);

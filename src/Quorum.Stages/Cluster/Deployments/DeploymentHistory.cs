@@ -3,20 +3,20 @@ using System.Text.Json.Serialization;
 namespace Quorum.Cluster.Deployments;
 
 /// <summary>One run that changed what is deployed.</summary>
-/// <param name="From">Its commit, as <see cref="DeployedCommit"/> writes it.</param>
+/// <param name="From">The run's commit, in the format of <see cref="DeployedCommit"/>.</param>
 internal sealed record HistoryEntry(int Number, DateTimeOffset At, string By, string? From = null)
 {
     public const string Completed = "completed", RolledBack = "failed, and its slots were rolled back";
 
     public IReadOnlyList<string> Changes { get; init; } = [];
 
-    /// <summary>How it ended. It is null while it runs, and after it was interrupted.</summary>
+    /// <summary>The outcome of the run. Null if it is still running or was interrupted.</summary>
     public string? Result { get; init; }
 
-    /// <summary>The ids of the manifests that the cluster had, or was getting, at its end.</summary>
+    /// <summary>The ids of the manifests that were deployed, or were being deployed, when the run stopped.</summary>
     public IReadOnlyList<string> Parts { get; init; } = [];
 
-    /// <summary>The nodes' image by its digest. It is null if the run did not finish a roll.</summary>
+    /// <summary>The nodes' image, referenced by digest. Null if the run did not finish a roll.</summary>
     public string? Image { get; init; }
 
     /// <summary>The version of each secure setting that the nodes have.</summary>
@@ -31,22 +31,22 @@ internal sealed record HistoryEntry(int Number, DateTimeOffset At, string By, st
 /// <param name="Revisions">The task definition revision of each slot.</param>
 internal sealed record RollbackPoint(string Roll, IReadOnlyDictionary<string, string> Revisions)
 {
-    /// <summary>The number of that deployment. It is null if a release before 1.4.0 has made it.</summary>
+    /// <summary>The history number of the deployment that changed the nodes. Null if a release before 1.4.0 ran it.</summary>
     public int? Number { get; init; }
 
-    /// <summary>The versions of the secure settings that the deployment brought, even if no slot has kept them.</summary>
+    /// <summary>The versions of the secure settings that the deployment introduced, even if no slot still uses them.</summary>
     public IReadOnlyDictionary<string, long> Secrets { get; init; } = new Dictionary<string, long>();
 
     /// <summary>The deployment, or its rollback, has reached every slot.</summary>
     public bool IsFinished { get; init; }
 }
 
-/// <summary>The last deployments, and all that is too large for <see cref="Deployed"/>.</summary>
+/// <summary>The most recent deployments, and the data that is too large to store in <see cref="Deployed"/>.</summary>
 internal sealed record DeploymentHistory
 {
     public const int MostEntries = 20;
 
-    /// <summary>The newest comes last.</summary>
+    /// <summary>The deployments, oldest first.</summary>
     public IReadOnlyList<HistoryEntry> Deployments { get; init; } = [];
 
     public IReadOnlyDictionary<string, SortedDictionary<string, string>> Manifests { get; init; } =
@@ -54,19 +54,21 @@ internal sealed record DeploymentHistory
 
     public RollbackPoint? RollbackPoint { get; init; }
 
-    /// <summary>The versions of the secure settings that a rollback took off the nodes. It is null for one of 1.3.0.</summary>
+    /// <summary>
+    /// The versions of the secure settings that a rollback removed from the nodes. Null if Quorum 1.3.0 ran the rollback.
+    /// </summary>
     public IReadOnlyDictionary<string, long>? RejectedSecrets { get; init; }
 
-    /// <summary>Says which record could not be read. It is null when all could.</summary>
+    /// <summary>A message that names the unreadable record, or null if all records were read.</summary>
     [JsonIgnore]
     public string? Damage { get; init; }
 
-    /// <summary>A deployment that did not finish has left its change on some of the nodes.</summary>
+    /// <summary>True if an unfinished deployment has changed only some of the nodes.</summary>
     [JsonIgnore]
     public bool IsPartlyRolled => RollbackPoint is { IsFinished: false, Number: var number }
         && !Deployments.Any(entry => entry.Number == number && entry.Result == HistoryEntry.RolledBack);
 
-    /// <returns>Null if a release before 1.4.0 has deployed the part, or if the history was lost since.</returns>
+    /// <returns>Null if a release before 1.4.0 deployed the part, or if the history has since been lost.</returns>
     public Manifest? ManifestOf(DeployedPart? part) =>
         part?.Manifest is { } id && Manifests.TryGetValue(id, out var stored) ? Manifest.FromStored(stored) : null;
 
@@ -74,14 +76,14 @@ internal sealed record DeploymentHistory
         ? this
         : this with { Manifests = Manifests.Append(new(manifest.Id, manifest.ToStored())).ToDictionary() };
 
-    /// <summary>Adds the entry, or replaces the one with its number.</summary>
+    /// <summary>Adds the history entry, replacing any entry with the same number.</summary>
     public DeploymentHistory With(HistoryEntry entry)
     {
         var entries = Deployments.Where(each => each.Number != entry.Number).Append(entry);
         return this with { Deployments = [.. entries.OrderBy(each => each.Number).TakeLast(MostEntries)] };
     }
 
-    /// <summary>Drops the manifests that neither an entry nor a part refers to.</summary>
+    /// <summary>Removes the manifests that no history entry or deployed part refers to.</summary>
     public DeploymentHistory Pruned(Deployed deployed)
     {
         var used = deployed.Manifests.Concat(Deployments.SelectMany(entry => entry.Parts)).ToHashSet();

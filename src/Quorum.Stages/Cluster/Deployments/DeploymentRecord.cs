@@ -1,14 +1,14 @@
 namespace Quorum.Cluster.Deployments;
 
-/// <summary>All that is recorded about a cluster's deployments. Each method returns the record after one step of a run.</summary>
+/// <summary>A cluster's deployed state and deployment history. Each method returns a copy that reflects one step of a run.</summary>
 internal sealed record DeploymentRecord(Deployed Deployed, DeploymentHistory History)
 {
-    /// <summary>What the step adds to the run's entry in the history. With null, the step needs no entry.</summary>
+    /// <summary>The changes to add to the run's history entry, or null if this step needs no entry.</summary>
     public IReadOnlyList<string>? Changes { get; private init; }
 
     public DeploymentRecord Listing(params IEnumerable<string> changes) => this with { Changes = [.. Changes ?? [], .. changes] };
 
-    /// <summary>Keeps a part's new manifest, and lists how it differs from the part that it replaces.</summary>
+    /// <summary>Stores a part's new manifest, and lists how it differs from the previous manifest.</summary>
     public DeploymentRecord Replacing(DeployedPart? before, Manifest manifest)
     {
         var next = this with { History = History.With(manifest) };
@@ -16,8 +16,9 @@ internal sealed record DeploymentRecord(Deployed Deployed, DeploymentHistory His
         return former.Id == manifest.Id ? next : next.Listing(former.Describe(manifest));
     }
 
-    /// <summary>A roll has brought this part to every node.</summary>
-    /// <param name="keepsRollback">The rejected changes are still on the main branch, which this checkout lacks.</param>
+    /// <summary>Records that a roll has deployed this configuration to every node.</summary>
+    /// <param name="keepsRollback">True to keep a rollback in effect, because the rejected changes are absent from this checkout but still
+    /// on the main branch.</param>
     public DeploymentRecord WithNodes(DeployedPart nodes, bool keepsRollback)
     {
         var isNew = nodes.Content != Deployed.Nodes?.Content;
@@ -35,8 +36,8 @@ internal sealed record DeploymentRecord(Deployed Deployed, DeploymentHistory His
         return (this with { Deployed = deployed, History = History with { RejectedSecrets = secrets } }).WithFinishedRoll();
     }
 
-    /// <summary>A rollback to this point begins.</summary>
-    /// <param name="secrets">The secure settings that it takes off the nodes, although they are still stored.</param>
+    /// <summary>Records the start of a rollback to this point.</summary>
+    /// <param name="secrets">The secure settings that the rollback removes from the nodes, although they remain in SSM.</param>
     public DeploymentRecord WithRollback(RollbackPoint point, IReadOnlyDictionary<string, long> secrets)
     {
         var deployed = Deployed switch
@@ -56,7 +57,10 @@ internal sealed record DeploymentRecord(Deployed Deployed, DeploymentHistory His
         return this with { Deployed = deployed, History = history };
     }
 
-    /// <summary>A deleted parameter counts its versions anew, so the rejected version is replaced by 0, which none has.</summary>
+    /// <summary>
+    /// Resets a secure setting's rejected version to 0, which never occurs in SSM. A recreated parameter restarts at version 1, so its new
+    /// value could otherwise be mistaken for the rejected one.
+    /// </summary>
     public DeploymentRecord WithSecretStoredAgain(string setting)
     {
         var secrets = History.RejectedSecrets?.ToDictionary(secret => secret.Key, secret => secret.Key == setting ? 0 : secret.Value);

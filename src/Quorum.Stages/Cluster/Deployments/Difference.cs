@@ -1,9 +1,9 @@
 namespace Quorum.Cluster.Deployments;
 
-/// <summary>The names are part of the stored format.</summary>
+/// <summary>The kind of a manifest item. The member names are stored in the history, so they must not change.</summary>
 internal enum ItemKind
 {
-    /// <summary>A parameter, or a key of <c>InfraOptions</c>. It always has a value, unless the release does not know it.</summary>
+    /// <summary>A build parameter, or a key of <c>InfraOptions</c>. It is absent only if the deploying release does not have it.</summary>
     Setting,
 
     /// <summary>A key of <c>NodeGroups</c>.</summary>
@@ -16,20 +16,20 @@ internal enum ItemKind
     /// <summary>The heap or the attributes that a group's nodes get from the settings.</summary>
     Task,
 
-    /// <summary>What else the nodes get from the settings, such as their number, roles and type. No rollback changes it.</summary>
+    /// <summary>Node properties that a rollback never changes, such as the node count, roles and instance type.</summary>
     Shape,
     Definition,
     Secret,
 }
 
-/// <summary>One thing that a deployment brings to a cluster.</summary>
+/// <summary>One item of a deployment, such as a setting or a file.</summary>
 internal readonly record struct Item(ItemKind Kind, string Name)
 {
-    /// <summary>It only repeats what a setting says, so lists for people leave it out.</summary>
+    /// <summary>True if the item is derived from a setting. Such items are omitted from the change lists that users see.</summary>
     public bool IsDerived => Kind is ItemKind.Task or ItemKind.Shape;
 }
 
-/// <summary>An item with two values. Null means that the item is absent.</summary>
+/// <summary>An item with its old and new value. A null value means that the item is absent.</summary>
 internal sealed record Difference(Item Item, string? From, string? To)
 {
     private bool IsHashed => new[] { From, To }.Any(value => value?.StartsWith(Manifest.HashMark) == true);

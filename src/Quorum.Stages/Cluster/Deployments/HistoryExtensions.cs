@@ -4,7 +4,7 @@ using Quorum.Running;
 
 namespace Quorum.Cluster.Deployments;
 
-/// <summary>Gives a run the record of what is deployed.</summary>
+/// <summary>Gives a run access to the record of what is deployed.</summary>
 internal static class HistoryExtensions
 {
     extension(StageContext context)
@@ -12,7 +12,7 @@ internal static class HistoryExtensions
         public DeployedStore Deployed =>
             context.Part(() => new DeployedStore(context.Records, context.Settings, context.Clock, context.Facts));
 
-        /// <summary>Reads what is deployed for a command that only looks. It goes on without the record when that cannot be read.</summary>
+        /// <summary>Reads the deployed state for a read-only command. Returns an empty record if the state cannot be read.</summary>
         public async Task<Deployed> LookAtDeployedAsync(CancellationToken cancellation)
         {
             try
@@ -29,7 +29,7 @@ internal static class HistoryExtensions
     extension(CommandRun run)
     {
         /// <summary>
-        /// Returns the cluster for a read-only command. From here on, advice to deploy means the commit that the cluster has.
+        /// Returns the cluster for a read-only command. After this call, any advice to deploy refers to the currently deployed commit.
         /// </summary>
         public async Task<ProvisionedCluster> DeployedClusterAsync()
         {
@@ -39,7 +39,7 @@ internal static class HistoryExtensions
             return await run.ClusterAsync();
         }
 
-        /// <summary>Says which commit the cluster has, and how far the repository has moved on.</summary>
+        /// <summary>Returns the cluster, and prints the deployed commit and how far the repository is ahead of it.</summary>
         public async Task<ProvisionedCluster> AnnounceDeployedClusterAsync()
         {
             var cluster = await run.DeployedClusterAsync();

@@ -8,19 +8,19 @@ using Quorum.Running;
 
 namespace Quorum.Cluster.Deployments;
 
-/// <summary>Says which parameters hold the history.</summary>
-/// <param name="Copy">"a" or "b".</param>
+/// <summary>Identifies the SSM parameters that hold the deployment history.</summary>
+/// <param name="Copy">Which of the two alternating copies is current: "a" or "b".</param>
 /// <param name="Hash">The hash of the chunks' text.</param>
 /// <param name="Last">The number of the last deployment, so that the count survives a damaged history.</param>
 internal sealed record HistoryPointer(string Copy, int Chunks, string Hash, int Last = 0);
 
 /// <summary>
-/// Keeps the history, compressed, in as many SSM parameters as it needs. A write goes to the copy that is not in use, and counts
-/// only once the caller has stored the new pointer. So a killed write leaves the former history readable.
+/// Stores the deployment history, compressed and split across SSM parameters. There are two copies. A write goes to the inactive copy and
+/// takes effect only when the caller stores the new pointer, so an interrupted write leaves the previous history readable.
 /// </summary>
 internal sealed class HistoryStore(RecordStore records)
 {
-    /// <summary>A damaged pointer must not cause endless reads. This is far more than 20 deployments need.</summary>
+    /// <summary>Limits the reads that a damaged pointer can cause. A history of 20 deployments needs far fewer chunks.</summary>
     private const int MostChunks = 2000;
 
     private (string Hash, DeploymentHistory History)? _known;
@@ -62,7 +62,7 @@ internal sealed class HistoryStore(RecordStore records)
     private static IEnumerable<string> ChunksOf(HistoryPointer pointer) =>
         Enumerable.Range(1, pointer.Chunks).Select(number => $"{RecordName.History}/{pointer.Copy}/{number}");
 
-    // Brotli's window spans many manifests, so one that differs little from another takes almost no space. Gzip's does not.
+    // Brotli is used instead of gzip because its larger window spans many manifests, so similar manifests take almost no extra space.
     private static string Pack(string json)
     {
         using var packed = new MemoryStream();

@@ -4,8 +4,8 @@ using Quorum.Settings;
 namespace Quorum.Cluster.Deployments;
 
 /// <summary>
-/// Recognises a workflow that works on the main branch. Its checkout is the team's decision, and may be too shallow
-/// to show any earlier commit.
+/// Detects a GitHub workflow that runs on the main branch. Such a checkout is trusted as what the team wants deployed, even if it is too
+/// shallow to show earlier commits.
 /// </summary>
 /// <param name="variable">Reads an environment variable.</param>
 internal sealed class MainBranch(string name, string root, Func<string, string?> variable)
@@ -17,10 +17,10 @@ internal sealed class MainBranch(string name, string root, Func<string, string?>
 
     public bool IsCheckedOut => IsWorkflowsCheckout && variable("GITHUB_REF") == $"refs/heads/{name}";
 
-    /// <summary>A pull request's checkout is what the main branch will be after the merge.</summary>
+    /// <summary>True in a pull request against the main branch, where the checkout is the result of the merge.</summary>
     public bool IsPreviewed => IsWorkflowsCheckout && variable("GITHUB_BASE_REF") == name;
 
-    /// <summary>A step may also run the build in another folder, such as a clone of its own.</summary>
+    /// <summary>True if the build runs inside a workflow's workspace, rather than in a separate clone that a step has created.</summary>
     public bool IsWorkflowsCheckout
     {
         get

@@ -2,7 +2,7 @@ using Quorum.Foundation;
 
 namespace Quorum.Cluster.Deployments;
 
-/// <summary>What a deployment brings to one part of a cluster: a value or a hash for each item, and never a secret's value.</summary>
+/// <summary>The items deployed to one part of a cluster, each with its value or a hash. It never contains a secret's value.</summary>
 internal sealed class Manifest(IEnumerable<(Item Item, string Value)> items)
 {
     public const char HashMark = '#';
@@ -11,7 +11,7 @@ internal sealed class Manifest(IEnumerable<(Item Item, string Value)> items)
 
     public static Manifest Empty { get; } = new([]);
 
-    /// <summary>A hash of all items, under which the history keeps the manifest.</summary>
+    /// <summary>A hash of all items, which is the manifest's key in the history.</summary>
     public string Id => field ??= ShortHash.Of(ToStored().Select(item => $"{item.Key}={item.Value}"));
 
     public string? this[Item item] => _values.GetValueOrDefault(item);
@@ -24,7 +24,7 @@ internal sealed class Manifest(IEnumerable<(Item Item, string Value)> items)
     public static Manifest OfSecrets(IEnumerable<KeyValuePair<string, long>> versions) =>
         new(versions.Select(secret => (new Item(ItemKind.Secret, secret.Key), $"{secret.Value}")));
 
-    /// <summary>Items of a kind that a later release has added are ignored.</summary>
+    /// <summary>Parses a stored manifest, ignoring item kinds that a later release has added.</summary>
     public static Manifest FromStored(IReadOnlyDictionary<string, string> stored) => new(
         from item in stored
         let words = item.Key.Split(' ', 2)
@@ -34,7 +34,9 @@ internal sealed class Manifest(IEnumerable<(Item Item, string Value)> items)
     public SortedDictionary<string, string> ToStored() =>
         new(_values.ToDictionary(item => $"{item.Key.Kind} {item.Key.Name}", item => item.Value), StringComparer.Ordinal);
 
-    /// <summary>Lists what differs. A setting that only one of two releases knows is no difference.</summary>
+    /// <summary>
+    /// Lists the differences from another manifest. A setting that exists in only one of the two Quorum releases is ignored.
+    /// </summary>
     public List<Difference> ChangesTo(Manifest next) =>
     [
         .. from item in _values.Keys.Union(next._values.Keys).OrderBy(item => item.Kind).ThenBy(item => item.Name, StringComparer.Ordinal)
@@ -43,7 +45,7 @@ internal sealed class Manifest(IEnumerable<(Item Item, string Value)> items)
            select new Difference(item, this[item], next[item]),
     ];
 
-    /// <summary>Returns the changes for people, a line each.</summary>
+    /// <summary>Returns one line of text for each change.</summary>
     public IEnumerable<string> Describe(Manifest next) =>
         ChangesTo(next).Where(change => !change.Item.IsDerived).Select(change => $"{change}");
 }

@@ -3,13 +3,15 @@ using Quorum.Settings;
 
 namespace Quorum.Cluster.Deployments;
 
-/// <summary>Hashes the configuration of each part of a cluster. Two checkouts with the same hash deploy the same to that part.</summary>
+/// <summary>
+/// Hashes the configuration of each part of a cluster. Equal hashes mean that two checkouts would deploy that part identically.
+/// </summary>
 internal static class PartContent
 {
     public static string OfStack(QuorumSettings settings) =>
         ShortHash.Of(settings.Infra.ToKeys().Select(option => $"{option.Key}={option.Value}").Order(StringComparer.Ordinal));
 
-    /// <summary>One slot stands for its group, because more slots of a group are no other configuration.</summary>
+    /// <summary>Hashes the node configuration. Only one slot per group is included, so adding slots does not change the hash.</summary>
     /// <param name="tag">The image's tag, which is a hash of its files and its version.</param>
     public static string OfNodes(string tag, IEnumerable<PlannedNode> nodes)
     {

@@ -3,7 +3,7 @@ using Quorum.Provisioning;
 
 namespace Quorum.Cluster.Deployments;
 
-/// <summary>What a slot's node gets from the settings or from the stack.</summary>
+/// <summary>The configuration of a slot's node, taken from the settings or from the stack's outputs.</summary>
 internal sealed record PlannedNode(
     string Slot, string Group, IReadOnlyList<string> Roles, string InstanceType, int? HeapMiB,
     IReadOnlyDictionary<string, string> Attributes)

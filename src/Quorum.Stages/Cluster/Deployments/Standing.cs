@@ -6,15 +6,15 @@ using Quorum.Running.Unfinished;
 
 namespace Quorum.Cluster.Deployments;
 
-/// <summary>Which commit a cluster has, and how far the repository has moved on. It is for commands that only look.</summary>
-/// <param name="Commit">The full id of the commit that the nodes have, or that an unfinished deployment goes to. Null without git.</param>
-/// <param name="Text">These facts for people. It follows the word "deployed".</param>
+/// <summary>The deployed commit and how far the repository is ahead of it, as read-only commands report them.</summary>
+/// <param name="Commit">The full id of the nodes' commit, or of an unfinished deployment's target commit. Null without git.</param>
+/// <param name="Text">The description that is printed after the label "deployed".</param>
 internal sealed record Standing(string? Commit, string Text)
 {
-    /// <summary>The name of the fact in an outcome.</summary>
+    /// <summary>The label of this information in a command's outcome.</summary>
     public const string Fact = "deployed";
 
-    /// <summary>Says how advice to deploy mends the cluster, and brings nothing new.</summary>
+    /// <summary>The commits to deploy in order to repair the cluster without introducing new changes.</summary>
     public DeployedCheckout? Mending { get; private init; }
 
     /// <inheritdoc cref="Deployed.StandingRollback"/>
@@ -26,14 +26,14 @@ internal sealed record Standing(string? Commit, string Text)
         var deployed = await context.LookAtDeployedAsync(cancellation);
         if (deployed is { Stack.Commit: null, Rejected: null }) return null;
 
-        // The command itself meets the same failure next, and explains it.
+        // A read failure is ignored here, because the command will hit the same failure and report it.
         var works = await AwsFailures.OrElse(_ => null, () => context.UnderWay.ReadAsync(cancellation));
         return Of(deployed, works ?? [], context.Settings.Root, MainBranch.Of(context.Settings));
     }
 
     public static Standing? Of(Deployed deployed, IReadOnlyList<WorkRecord> works, string root, MainBranch main)
     {
-        // The id is printed in a command, so a damaged record must not get that far.
+        // Parsing validates the commit id, so that text from a damaged record never appears in a suggested command.
         var unfinished = DeployedCommit.Parse(works.FirstOrDefault(IsDeployment)?.Commit);
         var stack = deployed.Stack?.Commit;
         var rollback = deployed.StandingRollback;
@@ -42,24 +42,25 @@ internal sealed record Standing(string? Commit, string Text)
 
         var checkout = new Checkout(root);
         List<string> facts = [Checkout.Short(nodes.Id)];
-        if (unfinished is not null) facts[0] += ", in part";
-        else if (nodes.EditedIn is not null) facts[0] += ", with uncommitted edits or typed options";
+        if (unfinished is not null) facts[0] += ", only partly deployed";
+        else if (nodes.EditedIn is not null) facts[0] += ", with uncommitted edits or command-line options";
 
-        // While a rollback stands, a deployment leaves the nodes alone. So the commit of cluster/ brings nothing new.
+        // While a rollback is in effect, a deployment skips the nodes. It is therefore safe to redeploy the commit that cluster/ was
+        // deployed from.
         DeployedPart?[] parts = [rollback is null ? null : deployed.Definitions, deployed.Nodes, deployed.Stack];
         var part = Array.Find(parts, each => each?.Commit is not null);
         var commits = new AdvisedCommits(deployed, root, main);
         var mending = unfinished is null ? commits.ToRepeat(part!) : commits.ToFinish(unfinished);
-        if (mending.KeepsTheStack && stack!.Id != nodes.Id) facts.Add($"the stack has {stack.Commit}");
+        if (mending.KeepsTheStack && stack!.Id != nodes.Id) facts.Add($"the stack is at commit {stack.Commit}");
         if (rollback is not null) facts.Add(rollback);
 
         var whole = unfinished ?? part!.Commit!;
         var available = commits.Available(whole);
-        if (available is null && whole != nodes) facts.Add($"cluster/ is from {Checkout.Short(whole.Id)}, which no branch has");
+        if (available is null && whole != nodes) facts.Add($"cluster/ is from commit {Checkout.Short(whole.Id)}, which no branch has");
 
         IEnumerable<string> distances = available == whole.Id || whole != nodes
             ? Distances(checkout, nodes.Id, main.Name)
-            : [available is null ? "no branch has that commit" : $"it is now {Checkout.Short(available)}"];
+            : [available is null ? "no branch has that commit" : $"the same files are now in commit {Checkout.Short(available)}"];
         return new(nodes.Id, string.Join("; ", facts.Concat(distances))) { Mending = mending, Rollback = rollback };
     }
 
@@ -73,7 +74,7 @@ internal sealed record Standing(string? Commit, string Text)
         if (checkout.TimeOf(commit) is null)
         {
             var fetch = checkout.IsShallow() ? "git fetch --unshallow" : "git fetch";
-            yield return $"this clone lacks that commit, so it cannot tell how far {branch} is ahead: {fetch}";
+            yield return $"this clone lacks that commit; to see how far {branch} is ahead, run: {fetch}";
             yield break;
         }
 

@@ -3,27 +3,27 @@ using Quorum.Foundation;
 
 namespace Quorum.Cluster.Expiry;
 
-/// <summary>Something that the cluster needs and that ends: a certificate, a key, an instance.</summary>
-/// <param name="Kind">For programs, e.g. <c>api-key</c>.</param>
-/// <param name="What">A subject in the singular, e.g. <c>the API key of shop</c>.</param>
-/// <param name="At">Null when it does not work, and nobody knows since when.</param>
-/// <param name="Renewal">One line with the command that renews it.</param>
+/// <summary>Something that the cluster needs and that expires, such as a certificate, a key or an instance.</summary>
+/// <param name="Kind">A machine-readable category, such as <c>api-key</c>.</param>
+/// <param name="What">A singular noun phrase that names the item, such as <c>the API key of shop</c>.</param>
+/// <param name="At">The expiry time, or null if the item stopped working at an unknown time.</param>
+/// <param name="Renewal">One line with the command that renews the item.</param>
 internal sealed record Ending(string Kind, string What, DateTimeOffset? At, Remedy Renewal)
 {
-    /// <summary>From this time on it should be renewed, and people are told. Null means at once.</summary>
+    /// <summary>The time at which renewal becomes due and warnings begin. Null means immediately.</summary>
     public DateTimeOffset? DueFrom { get; init; }
 
-    /// <summary>True when a plain deployment renews it once it is due, so that a workflow can start one.</summary>
+    /// <summary>True if an ordinary deployment renews the item when it is due, so a workflow can renew it automatically.</summary>
     public bool ByDeploy { get; init; }
 
-    /// <summary>Why it ends, where its age is not the reason.</summary>
+    /// <summary>The reason for the expiry, if it is not the item's age.</summary>
     public string? Why { get; init; }
 
     /// <summary>
-    /// Returns when the last part of a life begins. A fixed number of days would be too late for a long life, and would
-    /// cover the whole of a short one.
+    /// Returns the start of the last fraction of a lifetime. A fixed number of days would give too little notice for a long lifetime, and
+    /// would cover all of a short one.
     /// </summary>
-    /// <param name="parts">3 gives the last third.</param>
+    /// <param name="parts">The denominator of the fraction. For example, 3 selects the last third.</param>
     public static DateTimeOffset LastPart(int parts, DateTimeOffset begin, DateTimeOffset end) =>
         end - ((end - begin) / parts);
 
@@ -32,14 +32,14 @@ internal sealed record Ending(string Kind, string What, DateTimeOffset? At, Reme
 
     public bool IsDue(DateTimeOffset now) => DueFrom is null || DueFrom <= now;
 
-    /// <summary>Says what ends and when, without the renewal.</summary>
+    /// <summary>Describes what expires and when, without the renewal advice.</summary>
     public string Describe(DateTimeOffset now)
     {
         var when = At switch
         {
             null => "does not work",
-            { } at when at <= now => $"ended on {Day(at)}",
-            { } at => $"ends on {Day(at)}",
+            { } at when at <= now => $"expired on {Day(at)}",
+            { } at => $"expires on {Day(at)}",
         };
         return Why is null ? $"{What} {when}" : $"{What} {when} ({Why})";
     }

@@ -2,8 +2,8 @@ using Quorum.Foundation;
 
 namespace Quorum.Cluster.Expiry;
 
-/// <summary>The one list of all that ends. <c>Status</c>, <c>Plan</c> and the smoke test read it.</summary>
-/// <param name="All">The items, with the one that ends first at the top.</param>
+/// <summary>The list of everything that expires, shared by <c>Status</c>, <c>Plan</c> and the smoke test.</summary>
+/// <param name="All">The items, sorted by expiry time with the earliest first.</param>
 /// <param name="Unread">One sentence for each part of the list that could not be read.</param>
 internal sealed record EndingList(DateTimeOffset Now, IReadOnlyList<Ending> All, IReadOnlyList<string> Unread)
 {
@@ -19,7 +19,8 @@ internal sealed record EndingList(DateTimeOffset Now, IReadOnlyList<Ending> All,
         Warnings.Select(line => KeyValuePair.Create(StageOutcome.Warning, line));
 
     /// <summary>
-    /// The text that <c>nightly-issue.sh</c> reads. It is empty when nothing is sure, so that an open issue stays open.
+    /// The text that <c>nightly-issue.sh</c> reads. It is empty if nothing is due but some items could not be read, so that the script does
+    /// not close an open issue.
     /// </summary>
     public string ForTheIssue
     {

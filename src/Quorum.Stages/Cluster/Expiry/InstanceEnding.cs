@@ -3,10 +3,10 @@ using Quorum.Foundation;
 
 namespace Quorum.Cluster.Expiry;
 
-/// <summary>Turns what EC2 has scheduled into an item of the list.</summary>
+/// <summary>Converts an EC2 scheduled event into an item of the expiry list.</summary>
 internal static class InstanceEnding
 {
-    /// <summary>It is due at once, because EC2 gives only days or weeks of notice.</summary>
+    /// <summary>Creates an item that is due immediately, because EC2 gives only days or weeks of notice.</summary>
     public static Ending Of(ScheduledEvent scheduled)
     {
         var what = $"the instance {scheduled.InstanceId} of {scheduled.Slot ?? "the bastion"}";

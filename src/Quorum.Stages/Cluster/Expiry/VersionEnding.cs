@@ -7,10 +7,13 @@ namespace Quorum.Cluster.Expiry;
 /// <summary>Finds when Elastic's support of a version ends.</summary>
 internal static class VersionEnding
 {
-    /// <summary>For the last minor version of a major one, the last quarter begins about when its fixes end.</summary>
+    /// <summary>
+    /// Warnings begin in the last quarter of the support period. For a major version's final minor release, that is roughly when Elastic
+    /// stops publishing fixes.
+    /// </summary>
     private const int Parts = 4;
 
-    /// <returns>Null while Elastic has named no day.</returns>
+    /// <returns>Null if Elastic has not announced an end-of-support date.</returns>
     public static Ending? Of(ElasticsearchVersion running, KnownVersions known)
     {
         if (known.SupportOf(running) is not var (begin, end)) return null;

@@ -5,9 +5,7 @@ using Quorum.Rollout;
 
 namespace Quorum.Cluster.Records;
 
-/// <summary>
-/// The cluster's lock as one run holds it. Holds may nest: the first takes the lock, and the end of the last frees it.
-/// </summary>
+/// <summary>A run's reentrant hold on the cluster lock. The outermost hold acquires and releases the lock.</summary>
 internal sealed class ClusterLock(StageContext context) : IAsyncDisposable
 {
     private readonly LockOwner _owner = new(
@@ -18,7 +16,7 @@ internal sealed class ClusterLock(StageContext context) : IAsyncDisposable
     private int _holds;
 
     /// <summary>
-    /// The owner for the drivers of a roll. They check that the lock is still ours, and neither take nor free it.
+    /// The lock owner to pass to a roll driver. The driver checks that this run still holds the lock, but never acquires or releases it.
     /// </summary>
     public LockOwner Lent
     {
@@ -30,14 +28,12 @@ internal sealed class ClusterLock(StageContext context) : IAsyncDisposable
         }
     }
 
-    /// <summary>
-    /// Is cancelled when another run takes the lock, because this one sent no heartbeat for too long.
-    /// </summary>
+    /// <summary>A token that is cancelled if this run misses its heartbeats and another run takes over the lock.</summary>
     public CancellationToken Lost => _lost.Token;
 
     public bool IsHeld => _holds > 0;
 
-    /// <summary>Names the run that has taken the lock. It is null while the lock is ours.</summary>
+    /// <summary>The name of the run that took over the lock, or null if this run has not lost it.</summary>
     public string? LostTo { get; private set; }
 
     private static string Who
@@ -49,7 +45,7 @@ internal sealed class ClusterLock(StageContext context) : IAsyncDisposable
         }
     }
 
-    /// <returns>Dispose of it to end the hold.</returns>
+    /// <returns>An object that releases the hold when it is disposed.</returns>
     /// <exception cref="RollLockedException">Another run holds the lock.</exception>
     public async Task<IAsyncDisposable> HoldAsync(CancellationToken cancellation)
     {
@@ -65,8 +61,11 @@ internal sealed class ClusterLock(StageContext context) : IAsyncDisposable
         return await change();
     }
 
-    /// <summary>Checks the lock for a stop past ECS and EC2, whose clients check it themselves.</summary>
-    /// <exception cref="TransientPortException">The lock may be another run's.</exception>
+    /// <summary>
+    /// Verifies that this run still holds the lock. Call it before stopping a node without the ECS or EC2 client, because only those
+    /// clients check the lock automatically.
+    /// </summary>
+    /// <exception cref="TransientPortException">Another run may have taken over the lock.</exception>
     public async Task RequireTermAsync()
     {
         var term = await _held.Lock.TermAsync();
@@ -91,11 +90,12 @@ internal sealed class ClusterLock(StageContext context) : IAsyncDisposable
         {
             WhenLost = Lose,
             WhenWaiting = holder => context.Say(
-                $"Waiting for the lock of {holder}. If that run has died, the lock is free within {Durations.Text(policy.Lock.Expiry)}."),
+                $"Waiting for the lock that {holder} holds. "
+                    + $"If that run has died, the lock expires within {Durations.Text(policy.Lock.Expiry)}."),
         };
         await taken.TakeAsync(context.Settings.ClusterName, cancellation);
 
-        // The run that held the lock until now may have changed anything.
+        // Discard cached values, because the previous lock holder may have changed anything.
         context.Facts.Discard();
 
         var end = new TaskCompletionSource();

@@ -7,12 +7,12 @@ namespace Quorum.Cluster.Records;
 /// <summary>Another run that holds the cluster's lock.</summary>
 internal sealed class OtherRun(StageContext context)
 {
-    /// <summary>The nightly's job has 30 minutes, and must still have time to report.</summary>
+    /// <summary>The maximum wait for the other run. It leaves the nightly job, which is limited to 30 minutes, time to report.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromMinutes(15);
 
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(5);
 
-    /// <returns>Null when no other run holds the lock, and when it cannot be read.</returns>
+    /// <returns>The lock holder's name, or null if no other run holds the lock or the lock cannot be read.</returns>
     public async Task<string?> HolderAsync(CancellationToken cancellation)
     {
         if (context.Lock.IsHeld || await context.IsLocalCloudDownAsync(cancellation)) return null;
@@ -20,8 +20,8 @@ internal sealed class OtherRun(StageContext context)
         return await AwsFailures.OrElse(_ => null, () => context.Store.HolderAsync(context.Clock.Now, cancellation));
     }
 
-    /// <summary>Waits until the lock is free, or <see cref="Patience"/> is over.</summary>
-    /// <returns>False when somebody still holds it.</returns>
+    /// <summary>Waits until the lock is free, for at most <see cref="Patience"/>.</summary>
+    /// <returns>False if another run still holds the lock.</returns>
     public ValueTask<bool> AwaitEndAsync(string holder, CancellationToken cancellation) => AwaitEndAsync(holder, Patience, cancellation);
 
     public ValueTask<bool> AwaitEndAsync(string holder, TimeSpan limit, CancellationToken cancellation)

@@ -9,16 +9,16 @@ using LockText = Quorum.Roll.RollRecordText.LockText;
 namespace Quorum.Cluster.Records;
 
 /// <summary>
-/// The cluster's lock in one parameter. It is never deleted, because SSM wants 30 seconds before a name is used again.
-/// SSM has no compare-and-set, but it numbers a parameter's versions. So each write names the version that it has read,
-/// and counts only if it became the next one. Readers skip the others.
+/// Stores the cluster lock in one SSM parameter. SSM has no compare-and-set, so each write includes the parameter version that the writer
+/// read. A write is valid only if it became the very next version, and readers skip invalid writes. The parameter is never deleted, because
+/// SSM requires 30 seconds before a name is reused.
 /// </summary>
 internal sealed class SsmLock(RecordStore records)
 {
     private const int Tries = 3;
 
     /// <summary>
-    /// A free lock is one that expired long ago, because earlier releases understand only that as free.
+    /// The value of a released lock. It is a lock that expired long ago, so that earlier Quorum releases also treat it as free.
     /// </summary>
     private static readonly LockText Free = new("somebody who removed it", "", DateTimeOffset.UnixEpoch, "", 0);
 
@@ -55,18 +55,18 @@ internal sealed class SsmLock(RecordStore records)
             var written = await records.WriteAsync(RecordName.Lock, text, cancellation, overwrite: version > 0);
             if (written == version + 1) return new(true, next.Name, next.Heartbeat);
         }
-        throw new TransientPortException($"ssm:PutParameter {records.ParameterOf(RecordName.Lock)}: others keep writing it");
+        throw new TransientPortException($"ssm:PutParameter {records.ParameterOf(RecordName.Lock)}: other runs keep overwriting the lock");
     }
 
-    /// <returns>The last write that counts, and the parameter's newest version: 0 when it does not exist.</returns>
+    /// <returns>The last valid lock value, and the parameter's newest version (0 if the parameter does not exist).</returns>
     private async Task<(LockText Held, long Version)> ReadAsync(CancellationToken cancellation)
     {
         var newest = await records.FindAsync(RecordName.Lock, cancellation);
         var held = Parse(newest);
         var version = newest?.Version ?? 0;
 
-        // A write that did not follow the version it had read is skipped. If the versions before it are gone, it stands
-        // until it expires.
+        // Skip writes that lost a race, which are those that do not directly follow the version their writer read. If SSM no longer has the
+        // earlier versions, such a write holds the lock until it expires.
         for (var before = version - 1; before > 0 && held.Follows != 0 && held.Follows != before; before--)
         {
             var earlier = await records.FindAsync($"{RecordName.Lock}:{before}", cancellation);
@@ -77,13 +77,13 @@ internal sealed class SsmLock(RecordStore records)
         return (held, version);
     }
 
-    // An incomplete lock belongs to nobody.
+    // A missing or malformed lock record counts as a free lock.
     private static LockText Parse(Parameter? parameter) => RecordStore.Parse<LockText>(parameter?.Value, RollJson.Default.Options) ?? Free;
 
     private static LockText HeldBy(LockOwner owner, DateTimeOffset now) =>
         new(owner.Name, owner.Token, now, Processes.Place, Environment.ProcessId);
 
-    /// <summary>Nobody needs to wait for the lock of a process that has certainly ended.</summary>
+    /// <summary>Returns false if the lock has expired, or if its holder's process has certainly exited.</summary>
     private static bool IsAlive(LockText held, DateTimeOffset now, TimeSpan expiry) =>
         now - held.Heartbeat <= expiry && !Processes.HasEnded(held.Host, held.Process);
 }

@@ -10,13 +10,13 @@ using Quorum.Secrets;
 
 namespace Quorum.Roll;
 
-/// <summary>Lock, roll record and bootstrapped flag as SSM parameters below the cluster's path.</summary>
+/// <summary>Stores the lock, the roll record and the bootstrapped flag as SSM parameters under the cluster's path.</summary>
 public sealed class SsmRollStore(IAmazonSimpleSystemsManagement ssm, string path) : IRollStore
 {
     private readonly RecordStore _records = new(ssm, path);
     private readonly SsmLock _lock = new(new(ssm, path));
 
-    /// <summary>Says for how long a silent holder counts. That is shorter on the embedded AWS.</summary>
+    /// <summary>Sets how long a lock stays valid without a heartbeat. The time is shorter on the embedded AWS.</summary>
     internal LockPolicy Lock { get; init; } = Policy.Default.Lock;
 
     public ValueTask<LockAnswer> AcquireAsync(LockOwner owner, DateTimeOffset now, TimeSpan expiry, CancellationToken cancellation) =>
@@ -27,7 +27,7 @@ public sealed class SsmRollStore(IAmazonSimpleSystemsManagement ssm, string path
 
     public ValueTask ReleaseAsync(LockOwner owner, CancellationToken cancellation) => new(_lock.ReleaseAsync(owner, cancellation));
 
-    /// <summary>Who changes the cluster now; null when nobody does.</summary>
+    /// <summary>Returns the name of the run that holds the lock, or null if the lock is free.</summary>
     public Task<string?> HolderAsync(DateTimeOffset now, CancellationToken cancellation) =>
         _lock.HolderAsync(now, Lock.Expiry, cancellation);
 
@@ -37,14 +37,14 @@ public sealed class SsmRollStore(IAmazonSimpleSystemsManagement ssm, string path
     public async ValueTask WriteRecordAsync(Goal goal, RollRecord record, CancellationToken cancellation) =>
         await _records.WriteAsync(RecordName.Roll, RollRecordText.Write(goal, record), cancellation);
 
-    /// <summary>What the last drain took; the default when there was none.</summary>
+    /// <summary>Returns the size and duration of the last drain, or the default value if none is recorded.</summary>
     public async Task<DrainPace> ReadDrainPaceAsync(CancellationToken cancellation) =>
         (await _records.ReadAsync(RecordName.LastDrain, cancellation))?.Split(' ') is [var size, "bytes", "in", var time, "s"]
         && long.TryParse(size, out var bytes) && int.TryParse(time, out var seconds)
             ? new(bytes, TimeSpan.FromSeconds(seconds))
             : default;
 
-    /// <summary>Best effort: only plans read it.</summary>
+    /// <summary>Records the size and duration of a drain. Errors are ignored, because only plans use this record.</summary>
     public Task NoteDrainPaceAsync(DrainPace pace, CancellationToken cancellation) => AwsFailures.OrElse(
         _ => default,
         () => _records.WriteAsync(
@@ -65,7 +65,9 @@ public sealed class SsmRollStore(IAmazonSimpleSystemsManagement ssm, string path
     public async ValueTask WriteBootstrappedAsync(string clusterUuid, CancellationToken cancellation) =>
         await _records.WriteAsync(RecordName.Bootstrapped, clusterUuid, cancellation);
 
-    /// <summary>Creates the flag's parameter if it is missing, because ECS starts no task whose secret does not exist.</summary>
+    /// <summary>
+    /// Creates the bootstrapped parameter if it is missing, because ECS cannot start a task that refers to a missing parameter.
+    /// </summary>
     public async Task EnsureBootstrappedExistsAsync(CancellationToken cancellation)
     {
         if (await _records.ReadAsync(RecordName.Bootstrapped, cancellation) is null)
@@ -74,14 +76,17 @@ public sealed class SsmRollStore(IAmazonSimpleSystemsManagement ssm, string path
         }
     }
 
-    /// <summary>The cluster's data is gone: the next one of this name elects its first master anew, and has no earlier roll.</summary>
+    /// <summary>
+    /// Deletes the cluster's records and releases its lock after its data is gone. A new cluster with the same name then bootstraps from
+    /// scratch.
+    /// </summary>
     public async Task ForgetClusterAsync(CancellationToken cancellation)
     {
         await ForgetRecordsAsync(cancellation);
         await _lock.BreakAsync(cancellation);
     }
 
-    /// <summary>The same for whoever holds the lock, which stays.</summary>
+    /// <summary>Deletes the cluster's records but keeps the lock, for a caller that holds it.</summary>
     internal async Task ForgetRecordsAsync(CancellationToken cancellation)
     {
         string[] records = [RecordName.Bootstrapped, RecordName.Roll, RecordName.LastDrain, RecordName.DeployedCommit, RecordName.Deployed];
@@ -92,7 +97,7 @@ public sealed class SsmRollStore(IAmazonSimpleSystemsManagement ssm, string path
             await parameters.DeleteAsync(chunk, cancellation);
     }
 
-    /// <summary>The generation of certificates that the slots should have; null when the cluster has no security.</summary>
+    /// <summary>Returns the certificate generation that the slots should have, or null if security is disabled.</summary>
     public async Task<TlsState?> ReadTlsAsync(CancellationToken cancellation) =>
         await _records.ReadAsync(RecordName.TlsState, cancellation) is { } text ? TlsState.Parse(text) : null;
 }

@@ -2,10 +2,10 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Quorum.Cluster.Security;
 
-/// <summary>The time in which a certificate is valid.</summary>
+/// <summary>The validity period of a certificate.</summary>
 internal sealed record CertificateLife(DateTimeOffset Begins, DateTimeOffset Ends)
 {
-    /// <summary>Returns the lives in a PEM text, in its order.</summary>
+    /// <summary>Returns the validity periods of the certificates in a PEM text, in order.</summary>
     public static IReadOnlyList<CertificateLife> AllOf(string pem)
     {
         var certificates = new X509Certificate2Collection();
@@ -13,7 +13,7 @@ internal sealed record CertificateLife(DateTimeOffset Begins, DateTimeOffset End
         return [.. certificates.Select(Of)];
     }
 
-    /// <summary>Returns the life that ends first, because a chain ends with any of its certificates.</summary>
+    /// <summary>Returns the validity period that ends first, because a chain is invalid once any of its certificates expires.</summary>
     public static CertificateLife ShortestOf(string pem) => AllOf(pem).MinBy(life => life.Ends)!;
 
     private static CertificateLife Of(X509Certificate2 certificate)

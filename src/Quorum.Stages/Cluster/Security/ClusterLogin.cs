@@ -66,11 +66,11 @@ public sealed class LoginReader(SecretStore store, SecretNames names)
     public async Task<ClusterLogin?> ReadAsync(ClusterUse use, CancellationToken cancellation)
     {
         if (await store.ReadAsync(names.TlsState, cancellation) is null) return null;
-        var cas = await NeedAsync(names.TrustedCas, $"{Advice.ProvisionInfra} writes it again", cancellation);
+        var cas = await NeedAsync(names.TrustedCas, $"recreate the parameter: {Advice.ProvisionInfra}", cancellation);
         var (user, parameter) = await UserAsync(use, cancellation);
         var wayOut = user == Superuser
-            ? $"{Advice.ProvisionInfra} sets a new one through the rescue login"
-            : $"{Advice.RotateSecrets} makes new passwords";
+            ? $"set a new password through Quorum's rescue login: {Advice.ProvisionInfra}"
+            : $"create new passwords: {Advice.RotateSecrets}";
         return new(user, parameter, names.TrustedCas, cas, await NeedAsync(parameter, wayOut, cancellation));
     }
 
@@ -81,8 +81,8 @@ public sealed class LoginReader(SecretStore store, SecretNames names)
             null => null,
             [var user, var password] when user == $"{account}-a" || user == $"{account}-b" => new(user, password),
             _ => throw new StageException(
-                $"The SSM parameter {names.Login(account)} holds no login of {account}.",
-                $"delete the parameter; the command that made {account} writes it again"),
+                $"The SSM parameter {names.Login(account)} does not contain a valid login for {account}.",
+                $"delete the parameter, then rerun the command that created {account}"),
         };
 
     /// <returns>Null when the cluster has no security.</returns>
@@ -91,7 +91,7 @@ public sealed class LoginReader(SecretStore store, SecretNames names)
     {
         if (await store.ReadAsync(names.TrustedCas, cancellation) is not { } cas) return null;
         var (user, password) = await CredentialsAsync(account, cancellation)
-            ?? throw new StageException($"{account} has no login.", $"{Advice.To("Application")} lists those that exist");
+            ?? throw new StageException($"{account} has no login.", $"list the existing logins: {Advice.To("Application")}");
         return new(user, names.UserPassword(user), names.TrustedCas, cas, password);
     }
 
@@ -111,5 +111,5 @@ public sealed class LoginReader(SecretStore store, SecretNames names)
 
     private async Task<string> NeedAsync(string name, string wayOut, CancellationToken cancellation) =>
         await store.ReadAsync(name, cancellation)
-        ?? throw new StageException($"The SSM parameter {name} is missing, though the cluster has security.", wayOut);
+        ?? throw new StageException($"The SSM parameter {name} is missing, and a cluster with security enabled needs it.", wayOut);
 }

@@ -3,16 +3,16 @@ using System.Text.Json.Nodes;
 
 namespace Quorum.Secrets;
 
-/// <param name="Restricted">Include system indices, whose shards matter for a restart like any other.</param>
+/// <param name="Restricted">Whether to include system indices. A safe restart depends on their shards too.</param>
 public sealed record IndexRights(string Pattern, string[] Rights, bool Restricted = false);
 
 /// <summary>An Elasticsearch role.</summary>
-/// <param name="Cluster">Named privileges of Elasticsearch, or its actions.</param>
+/// <param name="Cluster">The cluster privileges, as privilege names or action names.</param>
 public sealed record ClusterRole(string Name, string[] Cluster, IndexRights[] Indices)
 {
     internal const string RightsKey = "quorum_rights";
 
-    /// <summary>A reader's rights in Kibana. Discover shows nothing without a data view, so a reader may make those.</summary>
+    /// <summary>The Kibana privileges of a read-only user. The user may create data views, because Discover needs one.</summary>
     internal static JsonObject InKibana => new()
     {
         ["application"] = "kibana-.kibana",
@@ -23,7 +23,7 @@ public sealed record ClusterRole(string Name, string[] Cluster, IndexRights[] In
 
     internal bool UsesKibana { get; init; }
 
-    /// <summary>Stored in the role's metadata. By it a later run knows which rights an application was given.</summary>
+    /// <summary>A marker in the role's metadata that tells a later run which permissions an application was granted.</summary>
     internal string? RightsMark { get; init; }
 
     /// <summary>Body of <c>PUT /_security/role/&lt;name&gt;</c>.</summary>
@@ -49,19 +49,20 @@ public sealed record ClusterRole(string Name, string[] Cluster, IndexRights[] In
 }
 
 /// <summary>
-/// The roles of the pipeline's users. They list actions, because most named privileges include more than their name says. An action stands
-/// for all that begin like it, and one that a version lacks does no harm. The trial role-actions holds them against a real node.
+/// The roles of the pipeline's users. They list individual actions, because most named privileges grant more than their name suggests. An
+/// action name matches as a prefix, and unknown actions are harmless. The end-to-end test role-actions verifies the roles on a real node.
 /// </summary>
 public static class ClusterRoles
 {
     /// <summary>Prefix of the pipeline's own indices (write proof, write probe, restore drill).</summary>
     private const string OwnIndices = "quorum-*";
 
-    // Not the privilege monitor, and not the pending tasks: both include the list of running tasks, where a write shows its document.
+    // The monitor privilege and the pending tasks action are avoided. Both allow listing running tasks, which can expose documents that are
+    // being written.
     private static readonly string[] Measuring =
     [
         "cluster:monitor/health", "cluster:monitor/state", "cluster:monitor/nodes/info", "cluster:monitor/nodes/stats",
-        "cluster:monitor/allocation/stats", // a node asks for these in the user's name, to answer for its own statistics
+        "cluster:monitor/allocation/stats", // the node stats API calls this on the user's behalf
         "cluster:monitor/xpack/ssl/certificates/get",
     ];
 
@@ -70,52 +71,54 @@ public static class ClusterRoles
         .. Measuring,
         "cluster:monitor/main", "cluster:monitor/xpack/info", "cluster:monitor/xpack/license/get",
         "cluster:monitor/settings", "cluster:monitor/allocation/explain",
-        "cluster:monitor/fetch/health/info", // a node asks for this in the user's name, to make the health report
-        "cluster:monitor/stats", "cluster:monitor/nodes/hot_threads", "cluster:monitor/nodes/usage", "cluster:monitor/remote/info", // Curl
-        "monitor_snapshot", // repositories, snapshots under way, age of the last one
-        "read_ilm", // no index is being shrunk while its slot stops
-        "cluster:admin/slm/get", "cluster:admin/slm/stats", "cluster:admin/slm/status", // the snapshot policy runs
-        "cluster:admin/shutdown/get", // no shutdown record is left behind
-        "cluster:admin/xpack/deprecation/info", // what must be done before a new major version
-        "cluster:monitor/transform/get", // a node asks for these in the user's name, to find that out
-        "cluster:admin/migration/get_system_feature", // the same for Elasticsearch's own indices
+        "cluster:monitor/fetch/health/info", // the health report API calls this on the user's behalf
+        // These four are for the Curl command.
+        "cluster:monitor/stats", "cluster:monitor/nodes/hot_threads", "cluster:monitor/nodes/usage", "cluster:monitor/remote/info",
+        "monitor_snapshot", // to read repositories, running snapshots and the age of the last snapshot
+        "read_ilm", // to check that no index is being shrunk before a slot stops
+        "cluster:admin/slm/get", "cluster:admin/slm/stats", "cluster:admin/slm/status", // to check that the snapshot policy runs
+        "cluster:admin/shutdown/get", // to check that no shutdown record is left behind
+        "cluster:admin/xpack/deprecation/info", // to find what must be fixed before a major upgrade
+        "cluster:monitor/transform/get", // the deprecation API calls this on the user's behalf
+        "cluster:admin/migration/get_system_feature", // to find system indices that must be migrated before a major upgrade
     ];
 
-    // To compare the cluster with the folder cluster/. No answer holds a password or its hash.
+    // These actions are needed to compare the cluster with the cluster/ folder. None returns a password or a password hash.
     private static readonly string[] ReadingDefinitions =
     [
         "indices:admin/index_template/get", "indices:admin/template/get", "cluster:admin/component_template/get",
         "cluster:admin/ingest/pipeline/get", "cluster:admin/xpack/security/role/get", "cluster:admin/xpack/security/user/get",
-        "cluster:admin/synonyms/get", "cluster:admin/synonyms_sets/get", // stored scripts are in the cluster's state
+        "cluster:admin/synonyms/get", "cluster:admin/synonyms_sets/get", // stored scripts are read from the cluster state
     ];
 
-    // When an API key expires. No answer holds a key or its hash.
+    // This action is needed to read when API keys expire. It returns neither a key nor its hash.
     private const string ListingKeys = "cluster:admin/xpack/security/api_key/get";
 
-    // Not the privilege view_index_metadata: it includes the validation of a query, which shows the values of a field.
+    // The view_index_metadata privilege is avoided. It includes the validate query API, which can expose field values.
     private static readonly string[] LookingAtIndices =
     [
-        "monitor", // where each copy of each shard is; replicas and wait_for_active_shards
-        "indices:admin/ilm/explain", // lifecycle steps
+        "monitor", // to read shard locations, replica counts and wait_for_active_shards
+        "indices:admin/ilm/explain", // to read each index's lifecycle step
         "indices:admin/resolve/index", "indices:admin/get", "indices:admin/aliases/get", "indices:admin/data_stream/get",
-        "indices:admin/mappings/get", "indices:admin/mappings/fields/get", // Curl
+        "indices:admin/mappings/get", "indices:admin/mappings/fields/get", // for the Curl command
         "indices:admin/data_stream/lifecycle/get", "indices:admin/data_stream/lifecycle/explain",
     ];
 
-    // It puts no template or pipeline: with one, it could give people's indices an alias among its own names, or change their documents.
+    // The deploy user cannot create templates or ingest pipelines. A template could give the team's indices a quorum-* alias that this user
+    // may read, and a pipeline could change their documents.
     private static readonly string[] Deploying =
     [
-        "cluster:admin/settings/update", // allocation is held back while a slot restarts, and set free again
-        "cluster:admin/reroute", // copies that failed on a rejected image are tried again
-        "cluster:admin/shutdown/create", "cluster:admin/shutdown/delete", // a slot's copies are waited for, not rebuilt
-        "cluster:admin/voting_config/*", // a master gives up its vote before it leaves
+        "cluster:admin/settings/update", // to restrict allocation while a slot restarts, and to enable it again
+        "cluster:admin/reroute", // to retry shard allocations that failed on a rejected image
+        "cluster:admin/shutdown/create", "cluster:admin/shutdown/delete", // to keep a restarting slot's shards from being rebuilt
+        "cluster:admin/voting_config/*", // to exclude a master from voting before it leaves
         "cluster:admin/repository/put", "cluster:admin/repository/verify",
-        "cluster:admin/repository/delete", // a second repository that is given up; its files stay
-        "cluster:admin/snapshot/create", // not restore or mount: under one of its own names, it could read any index
-        "cluster:admin/slm/put", "cluster:admin/slm/delete", // the repositories' policies, and those of cluster/
+        "cluster:admin/repository/delete", // to unregister a second repository that is no longer used, keeping its files
+        "cluster:admin/snapshot/create", // restore and mount are excluded, because they could expose any index under a quorum-* name
+        "cluster:admin/slm/put", "cluster:admin/slm/delete", // to manage Quorum's snapshot policies and those declared in cluster/
     ];
 
-    // Not the privilege manage: by a rollover or a clone, it would make an index under somebody else's name.
+    // The manage privilege is avoided. It includes rollover and clone, which could create an index outside quorum-*.
     private static readonly string[] Proving =
     [
         "indices:data/read/*", "write", "auto_configure",
@@ -124,39 +127,40 @@ public static class ClusterRoles
 
     public static IReadOnlyList<(ClusterUse Use, ClusterRole Role)> All { get; } =
     [
-        // Roll, write proof, snapshots.
+        // This role runs rolls, verifies writes and takes snapshots.
         (ClusterUse.Deploy, new(
             "quorum_deploy",
             [.. Looking, .. ReadingDefinitions, .. Deploying],
             [
-                new("*", [.. LookingAtIndices, "indices:admin/flush"], Restricted: true), // before a restart: little is to be replayed
+                new("*", [.. LookingAtIndices, "indices:admin/flush"], Restricted: true), // a flush shortens recovery after a restart
                 new(OwnIndices, Proving),
             ])),
-        // Smoke test and status on production: changes nothing and reads no documents.
+        // This role runs the smoke test and Status in production. It cannot change anything or read documents.
         (ClusterUse.Smoke, new(
             "quorum_smoke", [.. Looking, .. ReadingDefinitions, ListingKeys], [new("*", LookingAtIndices, Restricted: true)])),
-        // Restore drill. Not the deploy user, because comparing an index with its original means reading people's documents.
+        // The restore drill has its own role, because it must read the team's documents to compare a restored index with the original.
         (ClusterUse.Drill, new(
             "quorum_drill",
             [
                 .. Looking,
-                "cluster:admin/snapshot/restore", // one index, under another name
-                "cluster:admin/snapshot/create", "cluster:admin/snapshot/delete", // its own snapshot of an index that was written to
+                "cluster:admin/snapshot/restore", // to restore one index under another name
+                "cluster:admin/snapshot/create", "cluster:admin/snapshot/delete", // for a temporary snapshot of a changed index
             ],
             [
-                // It refreshes the original, so that what is written is seen.
+                // The drill refreshes the original index, so that recent writes are visible.
                 new("*", [.. LookingAtIndices, "indices:data/read/*", "indices:admin/refresh"]),
                 new(OwnIndices, ["indices:admin/delete"]),
             ])),
-        // Every slot's instance can read this user's password.
+        // This role is minimal, because every slot's instance can read its user's password.
         (ClusterUse.Metrics, new("quorum_metrics", [.. Measuring, "cluster:admin/snapshot/get"], [])),
     ];
 
-    /// <summary>The use's name in SSM and in user names.</summary>
+    /// <summary>Returns the purpose's name, such as <c>deploy</c>, as it appears in SSM paths and user names.</summary>
     public static string Of(ClusterUse use) => $"{use}".ToLowerInvariant();
 
     /// <summary>
-    /// The two users that take turns for a use. A new password goes to the other one, so that both work while clients switch.
+    /// Returns the two users that alternate for a purpose. A rotation gives the new password to the inactive user, so that both passwords
+    /// work while clients switch.
     /// </summary>
     public static (string A, string B) Users(ClusterUse use) => ($"quorum-{Of(use)}-a", $"quorum-{Of(use)}-b");
 }

@@ -4,14 +4,14 @@ using Quorum.Secrets;
 namespace Quorum.Cluster.Security;
 
 /// <summary>
-/// Records the secure settings that were removed while a service still needs their parameters to start a task. New revisions leave
-/// them out. An entry names the parameter's version, so a value that is written later is not removed.
+/// Records secure settings that were removed, but whose SSM parameters an ECS service still needs to start a task. New task definition
+/// revisions omit these settings. Each entry includes the parameter version, so it does not affect a value written later.
 /// </summary>
 internal sealed class KeystoreRemovals(SecretStore store, SecretNames names)
 {
     private string Record => names.Path + RecordName.KeystoreRemovals;
 
-    /// <summary>Returns the versions of the parameters below a path, without those that are removed.</summary>
+    /// <summary>Returns the versions of the parameters under a path, except parameters that are marked as removed.</summary>
     public async Task<Dictionary<string, long>> RemainingAsync(string path, CancellationToken cancellation)
     {
         var stored = await store.VersionsAsync(path, cancellation);
@@ -19,7 +19,7 @@ internal sealed class KeystoreRemovals(SecretStore store, SecretNames names)
         return stored.Where(parameter => !entries.Contains(EntryOf(parameter.Key, parameter.Value))).ToDictionary();
     }
 
-    /// <summary>Returns the parameters that have an entry.</summary>
+    /// <summary>Returns the names of the parameters that are marked as removed.</summary>
     public async Task<List<string>> ParametersAsync(CancellationToken cancellation) =>
         [.. (await ReadAsync(cancellation)).Select(ParameterOf).Distinct()];
 
@@ -52,14 +52,16 @@ internal sealed class KeystoreRemovals(SecretStore store, SecretNames names)
 
     private string ParameterOf(string entry) => $"{names.Path}/{entry.Split('=')[0]}";
 
-    /// <summary>A damaged record must not get any other parameter deleted.</summary>
+    /// <summary>
+    /// Reads only entries that name the team's secure settings, so that a damaged record cannot cause other parameters to be deleted.
+    /// </summary>
     private async Task<List<string>> ReadAsync(CancellationToken cancellation)
     {
         var text = await store.ReadAsync(Record, cancellation) ?? "";
         return [.. text.Split(' ').Where(entry => entry.Split('/') is [.., "keystore", var setting] && !SecureSettings.IsQuorums(setting))];
     }
 
-    /// <summary>An empty record is not deleted, because SSM asks for 30 seconds before a deleted name is used again.</summary>
+    /// <summary>Writes the record. An empty record is kept, because SSM requires 30 seconds before a deleted name is reused.</summary>
     private async Task WriteAsync(List<string> entries, CancellationToken cancellation) =>
         await store.WriteAsync(Record, string.Join(' ', entries.DefaultIfEmpty("none")), overwrite: true, cancellation);
 }

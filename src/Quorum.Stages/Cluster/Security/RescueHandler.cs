@@ -6,10 +6,10 @@ using Quorum.Foundation;
 namespace Quorum.Cluster.Security;
 
 /// <summary>
-/// Sends a request again with the <see cref="RescueLogin"/> when a node did not let it in, and the security index is
-/// away. Any other refusal stands: a wrong password must be noticed.
+/// Retries a request with the <see cref="RescueLogin"/> if a node rejected it while the security index is unavailable. Other rejections are
+/// not retried, so that a wrong password is noticed.
 /// </summary>
-/// <param name="reach">Gives null when the cluster has no rescue login.</param>
+/// <param name="reach">Returns a handler that uses the rescue login, or null if the cluster has none.</param>
 internal sealed class RescueHandler(Func<Task<HttpMessageHandler?>> reach) : DelegatingHandler
 {
     private const string SecurityIndex = "/_cluster/state/master_node,routing_table/.security-7*"
@@ -35,9 +35,9 @@ internal sealed class RescueHandler(Func<Task<HttpMessageHandler?>> reach) : Del
     }
 
     /// <summary>
-    /// A node that has run for a while still remembers the login. It lets the request in, and passes on the refusal of
-    /// a node that has started since and cannot find the role: as 403 from the master, or inside a 200 when it has
-    /// asked all nodes.
+    /// Returns whether the response may be caused by an unavailable security index. The status is not always 401. A node with a cached
+    /// login accepts the request, and may forward it to a restarted node that cannot find the role. That failure appears as a 403 from the
+    /// master, or inside a 200 response to a request for all nodes.
     /// </summary>
     private static async Task<bool> IsLockedOutAsync(
         HttpRequestMessage request, HttpResponseMessage answer, CancellationToken cancellation)
@@ -47,7 +47,7 @@ internal sealed class RescueHandler(Func<Task<HttpMessageHandler?>> reach) : Del
         return answer.StatusCode switch
         {
             HttpStatusCode.Unauthorized => true,
-            // Newer versions answer elastic with 503.
+            // Newer versions return 503 for the elastic user.
             HttpStatusCode.ServiceUnavailable => await SaysAsync("retrieve password hash"),
             HttpStatusCode.Forbidden => await SaysAsync("were not found"),
             HttpStatusCode.OK when asksAllNodes => await SaysAsync("security_exception"),
@@ -58,7 +58,7 @@ internal sealed class RescueHandler(Func<Task<HttpMessageHandler?>> reach) : Del
             (await answer.Content.ReadAsStringAsync(cancellation)).Contains(words, StringComparison.Ordinal);
     }
 
-    /// <returns>Null unless the rescue login is needed at this node, and works there.</returns>
+    /// <returns>A client with the rescue login if that login is needed and works on this node, and otherwise null.</returns>
     private async Task<HttpMessageInvoker?> RescueAsync(Uri node, CancellationToken cancellation)
     {
         try
@@ -76,7 +76,8 @@ internal sealed class RescueHandler(Func<Task<HttpMessageHandler?>> reach) : Del
         }
         catch (Exception e) when (e is StageException or HttpRequestException)
         {
-            // Neither the nightly role nor a slot that stands in for the bastion may read the password.
+            // This failure is expected for the nightly job's role and for a slot that acts as the bastion. Neither may read the rescue
+            // password.
             return null;
         }
     }
@@ -85,7 +86,7 @@ internal sealed class RescueHandler(Func<Task<HttpMessageHandler?>> reach) : Del
     {
         var indices = view["routing_table"]?["indices"] as JsonObject ?? [];
 
-        // Without a master, a node goes on listing copies that are gone.
+        // Without a master, the index counts as unavailable, because the node's routing table may list copies that are gone.
         return indices.Any(index => view["master_node"] is null || !HasActiveCopy(index.Value!));
     }
 

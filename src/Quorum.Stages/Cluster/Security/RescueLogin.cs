@@ -4,9 +4,8 @@ using Quorum.Secrets;
 namespace Quorum.Cluster.Security;
 
 /// <summary>
-/// A superuser in the nodes' file realm, which needs no security index. Each generation of certificates has its own.
-/// Nodes learn the next one in the first roll of a rotation and forget the former in the second, so all of them know
-/// that of the present generation.
+/// A superuser in the nodes' file realm, which works without the security index. Each certificate generation has its own rescue user. A
+/// rotation adds the new user in its first roll and removes the old user in its second, so every node always accepts the current user.
 /// </summary>
 internal sealed class RescueLogin(SecretStore store, SecretNames names)
 {
@@ -15,13 +14,13 @@ internal sealed class RescueLogin(SecretStore store, SecretNames names)
 
     private const string Prefix = "quorum-rescue-";
 
-    /// <summary>The generations that a node must know.</summary>
+    /// <summary>Returns the certificate generations whose rescue users a node must accept.</summary>
     public static int[] Generations(TlsState state) =>
         state.Step == RotationStep.Trust ? [state.Certificates, state.Certificates + 1] : [state.Certificates];
 
     /// <summary>
-    /// Returns the parameter that holds the line for the file <c>users</c>. It is beside the certificates, and the
-    /// password is beside the other passwords, because the IAM roles of every release may read there.
+    /// Returns the name of the SSM parameter with the rescue user's line for the <c>users</c> file. The line is stored with the
+    /// certificates and the password with the other passwords, because the IAM roles of all Quorum releases can read those paths.
     /// </summary>
     public static string LineParameter(SecretNames names, int generation) => $"{names.Tls}/{generation}/rescue-user";
 
@@ -31,7 +30,7 @@ internal sealed class RescueLogin(SecretStore store, SecretNames names)
     public static bool IsPassword(SecretNames names, string parameter) =>
         parameter.StartsWith(names.UserPassword(Prefix), StringComparison.Ordinal);
 
-    /// <returns>Null when the cluster has none yet.</returns>
+    /// <returns>Null if the cluster has no rescue login yet.</returns>
     public async Task<ClusterLogin?> ReadAsync(ClusterLogin instead, CancellationToken cancellation)
     {
         var state = await store.ReadAsync(names.TlsState, cancellation);
@@ -56,7 +55,8 @@ internal sealed class RescueLogin(SecretStore store, SecretNames names)
             var parameter = PasswordParameter(generation);
             var line = LineParameter(names, generation);
 
-            // The password is written first. If it is lost later, the nodes would not know another one.
+            // An existing users line means that the password was already created. A lost password is not replaced, because the nodes would
+            // not accept a new one.
             if (there.Contains(line)) continue;
 
             if (await store.WriteSecretAsync(parameter, Passwords.Make(), overwrite: false, cancellation))
@@ -69,7 +69,7 @@ internal sealed class RescueLogin(SecretStore store, SecretNames names)
         return made;
     }
 
-    /// <summary>Deletes the password of the generation before this one. Its line goes with its certificates.</summary>
+    /// <summary>Deletes the previous generation's rescue password. Its <c>users</c> line is deleted with its certificates.</summary>
     public Task RetireAsync(TlsState state, CancellationToken cancellation) =>
         store.DeleteAsync(PasswordParameter(state.Certificates - 1), cancellation);
 

@@ -20,21 +20,21 @@ public sealed record SecurityChoice(bool On, string Why)
     public static SecurityChoice Decide(SecurityFacts facts) => facts switch
     {
         { Cloud: CloudKind.Aws, Wanted: false } => throw new StageException(
-            "ClusterSecurity = off, but a cluster on AWS has TLS and passwords.",
-            "leave ClusterSecurity out, or on"),
+            "ClusterSecurity = off, but a cluster on AWS must use TLS and passwords.",
+            "remove the ClusterSecurity parameter, or set it to on"),
         { HasMaterial: true, Wanted: false } => throw new StageException(
             "ClusterSecurity = off, but this cluster was formed with TLS and passwords.",
             $"keep this cluster: {Advice.Again.With("--cluster-security", "on")}\n"
-                + $"or delete it with all its data, since it cannot switch TLS off: {Advice.Forget}"),
+                + $"or delete it with all its data, because an existing cluster cannot switch TLS off: {Advice.Forget}"),
         { HasMaterial: true } => new(true, "TLS and users"),
         { Formed: true, Cloud: CloudKind.Aws } => throw new StageException(
             "The cluster has formed, but its certificates are gone from SSM (<path>/tls/state).",
-            "restore the parameters, or restore a snapshot into a new cluster: running nodes refuse nodes with other certificates"),
+            "restore the SSM parameters, or restore a snapshot into a new cluster; the running nodes would reject new certificates"),
         { Formed: true } => new(
             false,
-            $"none: the cluster was formed without TLS and cannot switch (to delete it with its data: {Advice.Forget})"),
+            $"none: the cluster was formed without TLS and cannot switch it on (to delete the cluster with its data: {Advice.Forget})"),
         { Wanted: false } => new(false, "none: switched off (ClusterSecurity = off)"),
-        { ImageHasSecurity: false } => new(false, "none: the test image quorum.test/elasticsearch has no x-pack, so neither TLS nor users"),
+        { ImageHasSecurity: false } => new(false, "none: the test image quorum.test/elasticsearch has no x-pack, which TLS and users need"),
         _ => new(true, "TLS and users"),
     };
 }

@@ -9,7 +9,8 @@ namespace Quorum.Secrets;
 public sealed record TaskSecrets(InfraOutputs Infra, TlsState? Tls)
 {
     /// <summary>
-    /// Value of the bootstrapped flag before the cluster has formed, because SSM allows no empty values and ECS no missing parameter.
+    /// The value of the bootstrapped flag before the cluster has formed. A placeholder is needed because SSM rejects empty values and ECS
+    /// requires the parameter to exist.
     /// </summary>
     public const string NotBootstrapped = "none";
 
@@ -18,7 +19,7 @@ public sealed record TaskSecrets(InfraOutputs Infra, TlsState? Tls)
 
     internal const string HttpsVariable = "QUORUM_HTTPS_CERT";
 
-    /// <summary>The entry point puts these into the keystore.</summary>
+    /// <summary>The prefix of the variables that the container's entry point adds to the Elasticsearch keystore.</summary>
     private const string KeystorePrefix = "QUORUM_KEYSTORE_";
 
     private static readonly string[] RescueVariables = ["QUORUM_RESCUE_USER", "QUORUM_NEXT_RESCUE_USER"];
@@ -51,12 +52,12 @@ public sealed record TaskSecrets(InfraOutputs Infra, TlsState? Tls)
         yield return new("QUORUM_HTTPS_KEY", Arn(names.HttpsKey(https)));
     }
 
-    /// <summary>Says whether a variable holds a certificate or its key.</summary>
+    /// <summary>Returns whether a variable holds a certificate or its key.</summary>
     internal static bool IsOfACertificate(string variable) =>
         variable.StartsWith("QUORUM_TLS_", StringComparison.Ordinal)
         || variable.StartsWith("QUORUM_HTTPS_", StringComparison.Ordinal);
 
-    /// <summary>Says whether a rotation gives a variable another parameter.</summary>
+    /// <summary>Returns whether a certificate rotation points this variable to a different SSM parameter.</summary>
     internal static bool IsRotated(string variable) => IsOfACertificate(variable) || RescueVariables.Contains(variable);
 
     /// <summary>Returns the team's secure setting that a variable holds, or null for any other variable.</summary>

@@ -5,7 +5,7 @@ using Quorum.Foundation;
 
 namespace Quorum.Secrets;
 
-/// <summary>Step of a rotation of certificates.</summary>
+/// <summary>A step of a certificate rotation.</summary>
 [JsonConverter(typeof(JsonStringEnumConverter<RotationStep>))]
 public enum RotationStep
 {
@@ -23,17 +23,17 @@ public enum RotationStep
 }
 
 /// <summary>
-/// What the task definitions say about TLS. A slot's key is never overwritten while its certificate is valid: a new one belongs to
-/// a new generation and has a new name. A renewal overwrites only the certificate. So a task that restarts between two writes always
-/// gets a matching pair.
+/// The TLS state that the task definitions are built from. A task always gets a matching key and certificate, even if it restarts between
+/// two writes: a renewal overwrites only the certificate, and a new key is stored under a new generation's name. A key is never overwritten
+/// while its certificate is valid.
 /// </summary>
-/// <param name="Trust">Counts the CAs that were added to the trusted ones. Each gives every slot a new revision.</param>
+/// <param name="Trust">The number of CAs that have been added to the trust store. Each addition gives every slot a new revision.</param>
 /// <param name="Certificates">Generation of the slots' certificates.</param>
-/// <param name="Step">Step of the rotation under way; null when there is none.</param>
-/// <param name="Https">Id of the team's own certificate on port 9200; null when the slots' certificates serve there too.</param>
+/// <param name="Step">The current step of a rotation, or null if no rotation is in progress.</param>
+/// <param name="Https">The id of the team's own certificate for port 9200, or null if that port uses the slots' certificates.</param>
 public sealed record TlsState(int Trust, int Certificates, RotationStep? Step = null, string? Https = null)
 {
-    /// <summary>At the end of <see cref="TrustLabel"/> once a rotation has dropped the former CA.</summary>
+    /// <summary>The suffix of <see cref="TrustLabel"/> after a rotation has removed the previous CA.</summary>
     internal const string WithoutFormerCa = "-without-former-ca";
 
     private static readonly JsonSerializerOptions Json =
@@ -41,29 +41,36 @@ public sealed record TlsState(int Trust, int Certificates, RotationStep? Step = 
 
     public static TlsState First { get; } = new(1, 1);
 
-    /// <summary>Null until the certificates are first renewed or rotated.</summary>
+    /// <summary>The signing dates of the certificates. Null until they are first renewed or rotated.</summary>
     [JsonInclude]
     internal Signing? Signed { get; init; }
 
-    /// <summary>In the second roll of a rotation: the dates of the former generation, unless it was never renewed.</summary>
+    /// <summary>
+    /// The signing dates of the previous certificate generation. Set only during the second roll of a rotation, and only if that generation
+    /// was ever renewed.
+    /// </summary>
     [JsonInclude]
     internal Signing? FormerSigned { get; init; }
 
-    /// <summary>Names the last renewal that was due. It is a label of every revision, so that each slot restarts for it.</summary>
+    /// <summary>
+    /// Identifies the last certificate renewal that was due. Every task definition has it as a label, so a renewal restarts each slot.
+    /// </summary>
     [JsonInclude]
     internal string? Renewal { get; init; }
 
-    /// <summary>The end of the CA before it was extended. Null once a person has said that no application has that copy.</summary>
+    /// <summary>
+    /// The CA's expiry time before it was extended. Cleared when a user confirms that no application uses the old CA certificate.
+    /// </summary>
     [JsonInclude]
     internal DateTimeOffset? FormerCaEnds { get; init; }
 
-    /// <summary>The life of the certificate <see cref="Https"/>, for a role that may not read it.</summary>
+    /// <summary>The validity period of the <see cref="Https"/> certificate, for IAM roles that cannot read the certificate.</summary>
     [JsonInclude]
     internal CertificateLife? HttpsLife { get; init; }
 
     /// <summary>
-    /// Changes whenever a CA is added or dropped. Earlier releases dropped one without a roll, so the nodes of a cluster that they rotated
-    /// have another label than this, and the next deployment restarts them.
+    /// A label that changes whenever a CA is added or removed. Earlier Quorum releases removed a CA without restarting the nodes. Such
+    /// nodes have a different label, so the next deployment restarts them.
     /// </summary>
     internal string TrustLabel => Certificates > 1 && Step is null or RotationStep.Distrust ? $"{Trust}{WithoutFormerCa}" : $"{Trust}";
 
@@ -74,13 +81,13 @@ public sealed record TlsState(int Trust, int Certificates, RotationStep? Step = 
         {
             return JsonSerializer.Deserialize<TlsState>(text, Json) is { Trust: > 0, Certificates: > 0 } state
                 ? state
-                : throw new JsonException("generations count from 1");
+                : throw new JsonException("\"trust\" and \"certificates\" must be at least 1");
         }
         catch (JsonException e)
         {
             throw new StageException(
                 $"The SSM parameter <path>/tls/state cannot be read: {e.Message}",
-                """put {"trust":1,"certificates":1} with the generations that <path>/tls/ has""",
+                """set the parameter to {"trust":1,"certificates":1}, replacing the numbers with the generations under <path>/tls/""",
                 e);
         }
     }

@@ -10,7 +10,7 @@ using Quorum.Rollout.Rules;
 namespace Quorum.Cluster.Slots;
 
 /// <summary>Reads everything from Elasticsearch that one decision needs. Optional parts that cannot be read are noted as missing.</summary>
-/// <param name="slotOfId">Node ids seen so far, because an absent node is named only by its id.</param>
+/// <param name="slotOfId">The slot of each node id seen so far. Elasticsearch reports only the id of a node that has left.</param>
 internal sealed class ClusterReader(
     ElasticsearchClient client, Goal goal, ConcurrentDictionary<string, int> slotOfId, ShardTable table, DateTimeOffset at)
 {
@@ -18,7 +18,7 @@ internal sealed class ClusterReader(
 
     public PolledSettings Settings { get; init; } = new();
 
-    /// <returns>One cluster's view at one time, or a snapshot that says why there is none.</returns>
+    /// <returns>A consistent view of the cluster, or a result that explains why none could be read.</returns>
     public async Task<ClusterSnapshot> ReadAsync(CancellationToken cancellation)
     {
         for (var tries = 1; ; tries++)
@@ -32,7 +32,7 @@ internal sealed class ClusterReader(
     /// <inheritdoc cref="IElasticsearchPort.ReadSuppressionAsync"/>
     public async Task<ClusterSnapshot> ReadSuppressionAsync(ClusterSnapshot unread, bool withAllocation, CancellationToken cancellation)
     {
-        // Without a master nothing can be deleted, and each call would only wait for its timeout.
+        // Without a master, shutdown records and settings cannot be removed anyway, and each read would only time out.
         if (await client.WhyAwayAsync(cancellation) is not null) return unread;
 
         return unread with
@@ -45,7 +45,7 @@ internal sealed class ClusterReader(
     private async Task<ClusterSnapshot> ReadOnceAsync(CancellationToken cancellation)
     {
         _missing.Clear();
-        // All at once, so that the answers describe nearly the same moment.
+        // The requests are sent concurrently, so that the responses describe nearly the same moment.
         var healthRead = client.MastersHealthAsync(cancellation);
         var nodesRead = client.NodeListAsync(cancellation);
         var tableRead = table.ReadAsync(client, goal, cancellation);
@@ -72,7 +72,8 @@ internal sealed class ClusterReader(
         {
             At = at,
             Missing = [.. _missing.Order(StringComparer.Ordinal)],
-            // A 7.x master may not know shutdown records that a newer node offers: it would refuse them.
+            // Shutdown records are not used with mixed major versions, because a 7.x master may reject them even if a newer node has the
+            // API.
             ShutdownRecordsUsable = shutdowns is not null
                 && nodes.Select(node => ElasticsearchVersion.Parse(node.Version).Major).Distinct().Count() <= 1,
             ClusterUuid = voting.ClusterUuid is "_na_" ? "" : voting.ClusterUuid,
@@ -149,7 +150,7 @@ internal sealed class ClusterReader(
         var (voters, foreign, absent) = (SlotSet.Empty, 0, 0);
         foreach (var id in ids)
         {
-            // A slot that runs as another node by now does not vote for the one that it was.
+            // If a slot now has a different node id, the voter with its old id counts as absent.
             if (!slotOfId.TryGetValue(id, out var slot) || (slot >= 0 && views[slot] is { } now && now.Id != id)) absent++;
             else if (slot >= 0) voters |= SlotSet.Of(slot);
             else foreign++;
@@ -163,7 +164,7 @@ internal sealed class ClusterReader(
         try
         {
             if (await read is { } found) return found;
-            Note("this Elasticsearch does not have it");
+            Note("this cluster does not have that API");
         }
         catch (ElasticsearchException e) when ((int?)e.Status is >= 400 and < 500 or 501)
         {

@@ -100,7 +100,7 @@ public sealed class EcsAdapter(IAmazonECS ecs, string cluster, SlotLogs logs, IC
     }
 
     private string SlotName(int slot) =>
-        (_goal ?? throw new InvalidOperationException("read before writing: the slots' names come with the goal")).Slots[slot].Name;
+        (_goal ?? throw new InvalidOperationException("Call ReadAsync before writing, to load the slot names.")).Slots[slot].Name;
 
     private async Task<ServiceWrite> UpdateAsync(string name, string? taskDefinition, int desired, CancellationToken cancellation)
     {

@@ -8,11 +8,11 @@ using Quorum.Rollout.Driving;
 
 namespace Quorum.Roll;
 
-/// <summary>Elasticsearch behind <see cref="IElasticsearchPort"/>, over the typed client.</summary>
+/// <summary>Implements <see cref="IElasticsearchPort"/> with the typed Elasticsearch client.</summary>
 /// <param name="addresses">
 /// Returns each slot's base address, in the goal's order; called before each read, because instances change.
 /// </param>
-/// <param name="connect">Makes a client for some nodes, and decides how calls reach them.</param>
+/// <param name="connect">Creates a client for the given nodes, with the appropriate access method.</param>
 public sealed class ElasticsearchAdapter(
     Func<CancellationToken, ValueTask<IReadOnlyList<Uri>>> addresses,
     Func<IReadOnlyList<Uri>, ElasticsearchClient> connect,
@@ -30,10 +30,13 @@ public sealed class ElasticsearchAdapter(
     private ElasticsearchClient? _client;
     private DateTimeOffset _statusFailedAt;
 
-    /// <summary>Null for a plain roll.</summary>
+    /// <summary>Adds shard sizes and tiers when the cluster is being reshaped. Null for an ordinary roll.</summary>
     internal ShardNeeds? Needs { get; init; }
 
-    /// <summary>A slot's address by its name, null when it has none. Needed where the addresses are not exactly the goal's.</summary>
+    /// <summary>
+    /// Looks up a slot's address by name, and returns null if it has none. Needed if the address list does not match the goal's slots one
+    /// to one.
+    /// </summary>
     internal Func<string, CancellationToken, Task<Uri?>>? AddressOf { get; init; }
 
     public async ValueTask<ClusterSnapshot> ReadAsync(Goal goal, EcsSnapshot ecs, CancellationToken cancellation)
@@ -54,8 +57,8 @@ public sealed class ElasticsearchAdapter(
     }
 
     /// <summary>
-    /// Without an elected master each call waits until its time is up, at one node after the other. So when it takes long, the nodes are
-    /// asked whether there is one: people must learn within seconds what is wrong.
+    /// Reads the cluster, and checks for an elected master if the read is slow. This reports a missing master within seconds. Otherwise
+    /// each call would have to time out on every node in turn.
     /// </summary>
     private async Task<ClusterSnapshot> ReadAsync(ElasticsearchClient client, Goal goal, DateTimeOffset at, CancellationToken cancellation)
     {
@@ -86,7 +89,7 @@ public sealed class ElasticsearchAdapter(
         }
         catch (Exception e) when (e is ElasticsearchException || (e is OperationCanceledException && timeout.IsCancellationRequested))
         {
-            // The whole poll that follows says what is wrong.
+            // Returning false triggers a full poll, which reports the error.
             return false;
         }
     }
@@ -145,7 +148,10 @@ public sealed class ElasticsearchAdapter(
         return work.AggregateBy(each => each.Name, default(WorkDone), (sum, each) => sum.Plus(each.Done)).ToDictionary();
     }
 
-    /// <summary>After a timeout the request is left out for a while, and only finished shards count as progress.</summary>
+    /// <summary>
+    /// Reads the progress of running snapshots. After a timeout, this request is skipped for a while, and only finished shards count as
+    /// progress.
+    /// </summary>
     private async Task<IReadOnlyList<SnapshotProgress>> ProgressOfAsync(
         IReadOnlyList<RunningSnapshot> running, ElasticsearchClient client, CancellationToken cancellation)
     {
@@ -162,7 +168,9 @@ public sealed class ElasticsearchAdapter(
         }
     }
 
-    /// <summary>Makes a call on the nodes that were read last, with the exceptions of a port.</summary>
+    /// <summary>
+    /// Runs a call on the most recently read nodes, and converts a failure into a transient or a permanent exception for the roll.
+    /// </summary>
     internal async ValueTask Sorted(Func<ElasticsearchClient, Task> call)
     {
         var client = _client ?? throw new TransientPortException("Elasticsearch was not read yet");

@@ -11,15 +11,15 @@ using Quorum.Rollout;
 namespace Quorum.Cluster.Slots;
 
 /// <summary>
-/// Finds out why a slot does not start. ECS tells an exit code, or that some attribute is missing, and no more. Best
-/// effort: a roll never fails because an explanation cannot be read.
+/// Finds out why a slot does not start, because ECS reports only an exit code or an unnamed missing attribute. A roll never fails because
+/// this explanation cannot be read.
 /// </summary>
 internal sealed class FailedStarts(EcsClusterReader cluster, SlotLogs logs, IClock clock)
 {
     private const int Terminated = 143;
     private const string Requirements = "met all of its requirements.", NoInstance = "the slot has no ACTIVE instance";
 
-    /// <summary>A task's last lines may reach CloudWatch Logs after ECS has told its end.</summary>
+    /// <summary>The time allowed for a task's last lines to reach CloudWatch Logs after ECS reports that the task has stopped.</summary>
     private static readonly TimeSpan LogIsWhole = TimeSpan.FromSeconds(15);
 
     private static readonly TimeSpan FirstWait = TimeSpan.FromSeconds(3), Pause = TimeSpan.FromSeconds(1);
@@ -34,7 +34,8 @@ internal sealed class FailedStarts(EcsClusterReader cluster, SlotLogs logs, IClo
         {
             var missing = await AwsFailures.OrElse(_ => null, () => MissingAsync(service, cancellation));
 
-            // The adapter's list of instances is some seconds old. By that list, the roll would blame the new revision.
+            // The adapter's instance list is a few seconds old. Without this correction, the roll would blame the new revision for a
+            // missing instance.
             if (missing == NoInstance) view = view with { InstanceReady = false, ReadyInstance = null };
             return view with { Unplaced = missing ?? placementEvent };
         }
@@ -49,7 +50,7 @@ internal sealed class FailedStarts(EcsClusterReader cluster, SlotLogs logs, IClo
         return cause is null ? view : view with { LastFailure = failure with { Reason = cause } };
     }
 
-    /// <returns>What ECS said of its last try, if that ended without a task.</returns>
+    /// <returns>The reason why ECS could not place a task in its latest attempt, or null if there was no such failure.</returns>
     private static string? PlacementEvent(Service service, SlotService view)
     {
         var last = service.Events?
@@ -76,14 +77,14 @@ internal sealed class FailedStarts(EcsClusterReader cluster, SlotLogs logs, IClo
         var missing = required.Except(instance.Attributes.Select(each => each.Name)).ToList();
         if (missing.Count == 0) return null;
 
-        return $"the agent of {instance.Ec2InstanceId} has not registered {Words.List(missing)}";
+        return $"the ECS agent of {instance.Ec2InstanceId} has not registered {Words.List(missing)}, which the task requires";
     }
 
     private async Task<string?> CauseAsync(string slot, StopView failure, CancellationToken cancellation)
     {
         var stream = $"{slot}/{TaskDefinitionSpec.ContainerName}/{failure.TaskArn.Split('/')[^1]}";
 
-        // The roll may turn back as soon as it hears of this task, so the first time is worth a short wait.
+        // Wait briefly for the log when a failed task is first seen, because a rollback may start as soon as the failure is reported.
         var limit = _byTask.TryGetValue(failure.TaskArn, out var known) ? TimeSpan.Zero : FirstWait;
         if (known.IsFinal) return known.Cause;
 

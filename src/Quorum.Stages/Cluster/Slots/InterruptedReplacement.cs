@@ -5,8 +5,8 @@ using Quorum.Rollout;
 namespace Quorum.Cluster.Slots;
 
 /// <summary>
-/// Finishes the replacement of an instance that an interrupted roll has begun, before any command starts that slot. Otherwise the
-/// slot would fail for lack of an instance, or start on a Spot instance that Auto Scaling is about to terminate.
+/// Finishes an instance replacement that an interrupted roll began, before any command starts that slot. Otherwise the slot would have no
+/// instance, or would start on a Spot instance that Auto Scaling is about to terminate.
 /// </summary>
 internal sealed class InterruptedReplacement(RollSite site, SpotSlots spot, Policy policy, IClock clock)
 {
@@ -48,7 +48,7 @@ internal sealed class InterruptedReplacement(RollSite site, SpotSlots spot, Poli
         return instances;
     }
 
-    /// <summary>If no instance comes in time, the command that starts the slot reports it.</summary>
+    /// <summary>Waits for the replacement instances. A timeout is not reported here, but by the command that starts the slot.</summary>
     private ValueTask<bool> AwaitSuccessorsAsync(
         Dictionary<int, string> replaced, List<string> terminated, CancellationToken cancellation)
     {
@@ -61,7 +61,7 @@ internal sealed class InterruptedReplacement(RollSite site, SpotSlots spot, Poli
             var instances = await site.Instances.ReadAsync(Present, cancellation);
             var services = (await site.Ecs.ReadAsync(Present, cancellation)).Slots;
 
-            // A slot keeps its former instance when the roll was interrupted before it changed anything.
+            // A slot keeps its previous instance if the roll was interrupted before it changed anything.
             return slots.All(slot => instances.OnlyOf(slot)?.Id is { } id
                 && !terminated.Contains(id)
                 && (id == services[slot].ReadyInstance || id == replaced[slot]));

@@ -3,11 +3,11 @@ using Quorum.Rollout;
 
 namespace Quorum.Cluster.Slots;
 
-/// <summary>Reads a parameter that names slots. Only the stack knows all names, so they cannot be checked before the run.</summary>
+/// <summary>Parses a parameter that lists slots. It cannot be validated before the run, because the names come from the stack.</summary>
 internal static class NamedSlots
 {
-    /// <param name="given">Names joined by +.</param>
-    /// <exception cref="InputException">A name is no slot's.</exception>
+    /// <param name="given">Slot names, separated by + or a comma.</param>
+    /// <exception cref="InputException">A name does not match any slot.</exception>
     public static SlotSet In(Goal goal, string parameter, string given)
     {
         var names = given.Split(['+', ','], StringSplitOptions.TrimEntries);

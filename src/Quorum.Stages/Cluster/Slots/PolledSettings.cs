@@ -2,10 +2,12 @@ using Quorum.Elasticsearch;
 
 namespace Quorum.Cluster.Slots;
 
-/// <summary>Reads the cluster's settings for each poll, but their defaults less often: a node evaluates every setting for those.</summary>
+/// <summary>
+/// Reads the cluster settings on each poll. The defaults are cached briefly, because a node must evaluate every setting to report them.
+/// </summary>
 internal sealed class PolledSettings
 {
-    /// <summary>The defaults include the node's <c>elasticsearch.yml</c>, which a roll can change.</summary>
+    /// <summary>How long defaults are cached. They include values from <c>elasticsearch.yml</c>, which a roll can change.</summary>
     private static readonly TimeSpan DefaultsLife = TimeSpan.FromSeconds(15);
 
     private Whole? _last;
@@ -14,7 +16,7 @@ internal sealed class PolledSettings
     {
         if (_last is var (known, readAt) && now - readAt < DefaultsLife)
         {
-            // A default can depend on another setting, so any change outdates them.
+            // A default can depend on another setting, so any changed setting invalidates the cached defaults.
             var given = await client.SettingsAsync(withDefaults: false, cancellation);
             if (given.Persistent.SequenceEqual(known.Persistent) && given.Transient.SequenceEqual(known.Transient)) return known;
         }

@@ -7,15 +7,15 @@ using Quorum.Rollout;
 namespace Quorum.Cluster.Slots;
 
 /// <summary>
-/// In some versions, a restore of the global state closes the readiness port of every node until another master is
-/// elected, so the load balancer has no healthy target. It stays open when the master has a file of file-based
-/// settings, even an empty one.
+/// Works around a problem in some Elasticsearch versions: restoring the global state closes every node's readiness port until another
+/// master is elected, which leaves the load balancer without healthy targets. The port stays open if the master has a file-based settings
+/// file, even an empty one.
 /// </summary>
 internal static class ReadinessPort
 {
     public const string Setting = "readiness.port";
 
-    /// <summary>Makes the entry point write that file.</summary>
+    /// <summary>The variable that makes the container's entry point write the file-based settings file.</summary>
     public const string FileVariable = "QUORUM_FILE_SETTINGS";
 
     public static bool NeedsFile(ElasticsearchVersion version)
@@ -25,7 +25,8 @@ internal static class ReadinessPort
         return version >= firstAffected && version < firstFixed;
     }
 
-    /// <exception cref="StageException">An earlier release of Quorum deployed a master that needs the file.</exception>
+    /// <exception cref="StageException">An earlier Quorum release deployed an affected master without the file-based settings
+    /// file.</exception>
     public static async Task RequireSafeAsync(EcsClusterReader ecs, InfraOutputs infra, CancellationToken cancellation)
     {
         var masters = await ecs.ServicesAsync(infra.MasterEligible.Select(slot => slot.Name), cancellation);
@@ -40,7 +41,7 @@ internal static class ReadinessPort
                 throw new StageException(
                     $"On Elasticsearch {version}, restoring the global state would take every node "
                         + "out of the load balancer. Nothing was changed.",
-                    $"{Advice.Deploy} gives the nodes a file that prevents it; then {Advice.Again}");
+                    $"give the nodes a settings file that prevents this: {Advice.Deploy}, then {Advice.Again}");
         }
     }
 }

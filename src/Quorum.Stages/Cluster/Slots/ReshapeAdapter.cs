@@ -37,8 +37,8 @@ internal sealed class ReshapeAdapter(ElasticsearchAdapter elasticsearch, EcsAdap
     }
 
     /// <summary>
-    /// The cluster setting <see cref="ElasticsearchClient.ExcludedNames"/> hides the one in <c>elasticsearch.yml</c>. So it
-    /// repeats the configured names during a drain, and is reset when only they are left.
+    /// Returns the new value of the cluster setting <see cref="ElasticsearchClient.ExcludedNames"/>. The setting overrides the list in
+    /// <c>elasticsearch.yml</c>, so during a drain it must include that list. It is cleared when no other names remain.
     /// </summary>
     private static IEnumerable<string> KeepingConfigured(string[] configured, string[] before, IReadOnlyList<string> wanted)
     {

@@ -21,7 +21,7 @@ internal sealed class Revision(TaskDefinition definition)
         ? ElasticsearchVersion.Parse(label)
         : ElasticsearchVersion.Unknown;
 
-    /// <summary>The team's secure settings, with the versions that they had when the revision was made.</summary>
+    /// <summary>The team's secure settings, with the versions that they had when the revision was created.</summary>
     public Dictionary<string, long> Secrets => Fingerprint.Where(secret => !SecureSettings.IsQuorums(secret.Key)).ToDictionary();
 
     /// <summary>The ARN of the parameter with the node's certificate. It is null without TLS.</summary>
@@ -35,10 +35,10 @@ internal sealed class Revision(TaskDefinition definition)
 
     public bool HasTheContentOf(Revision other) => TaskDefinitionContent.Of(definition) == TaskDefinitionContent.Of(other.Definition);
 
-    /// <summary>Says whether the two differ in anything that a rollback is about.</summary>
+    /// <summary>Returns whether the later revision has any change that a rollback would revert.</summary>
     public bool IsChangedIn(Revision later) => !In(later).HasTheContentOf(later);
 
-    /// <summary>Returns this revision with the certificates, the memory, the address and the stack of the slot's present one.</summary>
+    /// <summary>Returns a copy that takes its certificates, memory, address and stack resources from the slot's current revision.</summary>
     public Revision In(Revision present)
     {
         var now = present.Container;
@@ -58,7 +58,9 @@ internal sealed class Revision(TaskDefinition definition)
         return copy;
     }
 
-    /// <summary>Returns this revision with another slot's image, and also its heap and attributes if both are of one group.</summary>
+    /// <summary>
+    /// Returns a copy with another slot's image. If both slots are in the same group, the heap and attributes are copied too.
+    /// </summary>
     public Revision Like(Revision other, bool isOfItsGroup)
     {
         var copy = WithVariablesOf(other, name => isOfItsGroup && IsOfTheGroup(name));
@@ -90,7 +92,9 @@ internal sealed class Revision(TaskDefinition definition)
 
     public Revision WithCertificates(TaskSecrets secrets, string slot) => WithParameters(secrets.For(slot), TaskSecrets.IsOfACertificate);
 
-    /// <summary>Replaces the team's secure settings. Quorum's own stay, because they depend on the version of Elasticsearch.</summary>
+    /// <summary>
+    /// Replaces the team's secure settings. Quorum's own settings are kept, because they depend on the Elasticsearch version.
+    /// </summary>
     public Revision WithSecrets(IEnumerable<KeyValuePair<string, long>> versions, InfraOutputs infra)
     {
         var keystore = new SecureSettings(Fingerprint.Except(Secrets).Concat(versions).ToDictionary());
@@ -110,7 +114,7 @@ internal sealed class Revision(TaskDefinition definition)
     private static bool FollowsTheSite(string variable) =>
         variable is "QUORUM_TLS_TRUST" or "network.host" or "path.repo" or "cluster.routing.allocation.awareness.force.zone.values";
 
-    /// <summary>These follow the stack too, but an older Elasticsearch may not start with them.</summary>
+    /// <summary>Identifies variables that come from the stack, but that may prevent an older Elasticsearch from starting.</summary>
     private static bool NeedsAVersion(string variable) =>
         variable is SlotBandwidth.Variable or ReadinessPort.Setting or ReadinessPort.FileVariable;
 
@@ -138,7 +142,7 @@ internal sealed class Revision(TaskDefinition definition)
     private static List<T> Mixed<T>(IEnumerable<T>? own, IEnumerable<T>? other, Func<T, bool> isFromTheOther) =>
         [.. (own ?? []).Where(item => !isFromTheOther(item)), .. (other ?? []).Where(isFromTheOther)];
 
-    /// <summary>Other readers share the SDK's objects, so those must not change.</summary>
+    /// <summary>Copies the task definition, because the SDK's response objects are shared and must not be modified.</summary>
     private Revision Copy()
     {
         var copy = ShallowCopy(definition);

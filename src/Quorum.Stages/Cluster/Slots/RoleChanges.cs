@@ -5,7 +5,8 @@ using Quorum.Rollout;
 namespace Quorum.Cluster.Slots;
 
 /// <summary>
-/// Finds changes of master and data roles. A plain roll must never make one: it moves neither copies nor votes first.
+/// Detects changes to master and data roles. An ordinary roll must never apply them, because it does not first move shards or update the
+/// voting configuration.
 /// </summary>
 internal static class RoleChanges
 {

@@ -143,8 +143,8 @@ internal sealed class RollSite(
         var now = (await Ecs.ReadAsync(Present, cancellation)).Slots;
         if (await Store.ReadBootstrappedAsync(cancellation) is null || !now.Any(slot => slot.Exists))
             throw new StageException(
-                $"{infra.ClusterName} is not deployed: there is no slot whose instance could be replaced",
-                $"{Advice.Deploy}; it starts on instances of the present launch template");
+                $"Cluster {infra.ClusterName} is not deployed, so there are no instances to replace.",
+                $"deploy the cluster, which starts on instances from the current launch template: {Advice.Deploy}");
         var templates = await Instances.TemplatesAsync(cancellation);
         var without = Present.Slots.Select(slot => slot.Name).Where(slot => !templates.ContainsKey(slot)).ToList();
         if (without.Count > 0)
@@ -180,12 +180,13 @@ internal sealed class RollSite(
         var goal = new Goal(infra.ClusterName, Present.Slots.Select(slot => slot with { Launch = templates.GetValueOrDefault(slot.Name) }));
         var seen = await Instances.ReadAsync(goal, cancellation);
         var behind = goal.All.Where(slot => seen.BehindOf(slot, goal) is not null);
-        const string old = "on an instance from before the last change of AMI, type, tags or user data";
+        const string old = "on an instance launched before the last change of AMI, type, tags or user data";
         var hasOldBastion = await Instances.OldBastionAsync(cancellation) is not null;
-        if (behind.IsEmpty) return hasOldBastion ? $"the bastion is {old}; {Advice.RefreshInstances} replaces it" : "";
+        if (behind.IsEmpty) return hasOldBastion ? $"the bastion is {old}; to replace it, run {Advice.RefreshInstances}" : "";
 
         var bastion = hasOldBastion ? ", and the bastion too" : "";
-        return $"{Words.Count(behind.Count, "slot")} {old} ({goal.Names(behind)}){bastion}; {Advice.RefreshInstances} replaces them";
+        return $"{Words.Count(behind.Count, "slot")} {old} ({goal.Names(behind)}){bastion}; "
+            + $"to replace the old instances, run {Advice.RefreshInstances}";
     });
 
     /// <summary>
@@ -200,7 +201,7 @@ internal sealed class RollSite(
         var end = record.End switch
         {
             RollEnd.Running when holder is null => "interrupted",
-            RollEnd.Running => $"under way by {holder}{(record.Direction == RollDirection.Back ? ", on its way back" : "")}",
+            RollEnd.Running => $"being run by {holder}{(record.Direction == RollDirection.Back ? ", rolling back" : "")}",
             RollEnd.RolledBack => "rolled back",
             var other => other.ToString().ToLowerInvariant(),
         };

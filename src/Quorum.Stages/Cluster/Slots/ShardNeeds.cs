@@ -7,8 +7,8 @@ using Quorum.Rollout.Reshaping;
 namespace Quorum.Cluster.Slots;
 
 /// <summary>
-/// Adds each shard's size and tiers to a snapshot. Sizes cost a call to every data node, so they are read only for a
-/// reshaping.
+/// Adds each shard's size and tiers to the observed cluster state. Reading the sizes queries every data node, so it is done only when slots
+/// are leaving or changing roles.
 /// </summary>
 internal sealed class ShardNeeds(Shape shape)
 {

@@ -10,14 +10,16 @@ namespace Quorum.Roll;
 /// <summary>Builds the shard table: every copy of every shard, with its node and whether it is in sync.</summary>
 public sealed class ShardTable
 {
-    /// <summary>With <c>index.</c> or <c>cluster.</c> before it.</summary>
+    /// <summary>The setting's name without its <c>index.</c> or <c>cluster.</c> prefix.</summary>
     internal const string MostPerNode = "routing.allocation.total_shards_per_node";
 
     private const int LongestReason = 240;
 
     private Built? _last;
 
-    /// <summary>The last read found the state of the read before, so the other answers of its poll are of that state too.</summary>
+    /// <summary>
+    /// True if the last two reads found the same cluster state. The other responses of the last poll then also describe that state.
+    /// </summary>
     private bool _isSteady;
 
     /// <summary>Reads and builds the table again only when the cluster state or the goal has changed.</summary>
@@ -32,7 +34,9 @@ public sealed class ShardTable
         return (layout, built.Shards, node);
     }
 
-    /// <summary>If the state has changed, its table is kept for the next read.</summary>
+    /// <summary>
+    /// Returns whether the cluster state is unchanged. If it has changed, the new shard table is cached for the next read.
+    /// </summary>
     internal async Task<bool> IsUnchangedAsync(ElasticsearchClient client, CancellationToken cancellation)
     {
         if (_isSteady) await ReadAsync(client, _last!.Goal, cancellation);
@@ -75,7 +79,7 @@ public sealed class ShardTable
     {
         if (copies.Count == 0) return null;
         var slots = copies.SelectMany(copy => copy.Nodes).Select(goal.IndexOf).Where(slot => slot >= 0);
-        // Only the outermost exception: one below it may quote a document.
+        // Only the outermost exception is reported, because a nested exception may quote a document.
         var first = copies[0].Details.Split(["\n", "; nested:"], 2, StringSplitOptions.None)[0].Split("]: ", 2)[^1];
         var reason = SlotFailure.Cause(first.Replace(", failure ", ": ", StringComparison.Ordinal));
         return new(SlotSet.Of(slots), reason.Length > LongestReason ? reason[..LongestReason] + "…" : reason);
@@ -96,13 +100,13 @@ public sealed class ShardTable
                let index = byName.GetValueOrDefault(shard.Key.Index)
                let wait = Wait(index?["index.write.wait_for_active_shards"], views.Length)
                select index is { IsMounted: true }
-                   // Nobody writes to it, whatever its settings demand of a write.
+                   // A searchable snapshot is never written to, so wait_for_active_shards does not apply.
                    ? new ShardView(shard.Key.Index, shard.Key.Shard, views) { IsMounted = true }
                    : new ShardView(shard.Key.Index, shard.Key.Shard, views, wait),
         ];
     }
 
-    /// <param name="node">Null: nowhere.</param>
+    /// <param name="node">The node name, or null for an unassigned copy.</param>
     public static int SlotOf(Goal goal, string? node) =>
         node is null ? ClusterSnapshot.Nowhere
         : goal.IndexOf(node) is >= 0 and var found ? found
@@ -117,7 +121,7 @@ public sealed class ShardTable
             ShardState.Relocating => CopyState.Relocating,
             _ => CopyState.Unassigned,
         };
-        // The cluster state tells exactly which copies are in sync. Where it does not, assume it of every started copy.
+        // The cluster state lists the in-sync copies. If that list is missing, every active copy is assumed to be in sync.
         return new CopyView(slot, copy.Primary, state, inSync?.Contains(copy.NodeId) ?? copy.Serves)
         {
             Target = copy.TargetName is null ? null : SlotOf(goal, copy.TargetName),
