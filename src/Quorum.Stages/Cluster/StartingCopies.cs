@@ -4,12 +4,17 @@ using Quorum.Rollout;
 
 namespace Quorum.Cluster;
 
-/// <summary>A new index has no started copy for a moment. A guard that looked only once would refuse after each rollover.</summary>
+/// <summary>
+/// Waits for shard copies that are starting. A new index briefly has no started copy, so a guard that checked only once would refuse to run
+/// right after a rollover.
+/// </summary>
 internal static class StartingCopies
 {
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(1), Pause = TimeSpan.FromSeconds(1);
 
-    /// <summary>Reads the cluster until it is fit, or no copy is starting any more. The caller still has to judge the result.</summary>
+    /// <summary>
+    /// Polls the cluster until the condition is met or no shard copy is starting. The caller must still check the result.
+    /// </summary>
     public static async Task<Observation> AwaitAsync(
         ProvisionedCluster cluster, Func<Observation, bool> isFit, CancellationToken cancellation)
     {

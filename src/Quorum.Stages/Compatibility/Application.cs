@@ -6,7 +6,7 @@ using Quorum.Logins;
 
 namespace Quorum.Pipeline;
 
-/// <summary>Runs the command <c>Application</c> for a program that was written against a release.</summary>
+/// <summary>Runs the <c>Application</c> command. Kept for compatibility with earlier releases.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Application(
     StageContext context, ProvisionedCluster cluster, AccountRequest request, Action<string> say)

@@ -6,7 +6,7 @@ using Quorum.Images;
 
 namespace Quorum.Pipeline;
 
-/// <summary>Runs the command <c>BuildImage</c> for a program that was written against a release.</summary>
+/// <summary>Runs the <c>BuildImage</c> command. Kept for compatibility with earlier releases.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class BuildImage(StageContext context)
 {

@@ -5,7 +5,7 @@ using Quorum.Inspection;
 
 namespace Quorum.Pipeline;
 
-/// <summary>Runs the command <c>Connect</c> for a program that was written against a release.</summary>
+/// <summary>Runs the <c>Connect</c> command. Kept for compatibility with earlier releases.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Connect(
     StageContext context, ProvisionedCluster cluster, string? port, string? account, Action<string> say)

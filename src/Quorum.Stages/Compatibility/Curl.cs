@@ -3,13 +3,13 @@ using Quorum.Inspection;
 
 namespace Quorum.Pipeline;
 
-/// <summary>Reads as <c>Curl</c> does, without printing, for a program that was written against a release.</summary>
+/// <summary>Sends a GET request as <c>Curl</c> does, without printing. Kept for compatibility with earlier releases.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Curl(ProvisionedCluster cluster)
 {
     public const string Example = "./build.sh Curl /_cat/nodes";
 
-    /// <returns>The answer's body.</returns>
+    /// <returns>The response body.</returns>
     public async Task<string> RunAsync(string path, CancellationToken cancellation)
     {
         var client = new CurlClient(cluster);

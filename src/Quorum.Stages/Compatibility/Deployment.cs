@@ -9,9 +9,7 @@ using Quorum.Smoke;
 
 namespace Quorum.Pipeline;
 
-/// <summary>
-/// Runs the stages of <c>Deploy</c> on the embedded AWS, for a program that was written against a release.
-/// </summary>
+/// <summary>Runs the stages of <c>Deploy</c> on the embedded AWS. Kept for compatibility with earlier releases.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Deployment(QuorumSettings settings, IClock clock, Action<StageOutcome> stageEnded)
 {

@@ -8,7 +8,7 @@ using Quorum.Stack;
 
 namespace Quorum.Pipeline;
 
-/// <summary>Runs the command <c>Destroy</c> for a program that was written against a release.</summary>
+/// <summary>Runs the <c>Destroy</c> command. Kept for compatibility with earlier releases.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Destroy(StageContext context, IReadOnlyList<string> named)
 {
@@ -31,7 +31,7 @@ public sealed class Destroy(StageContext context, IReadOnlyList<string> named)
         return new DestroyCommand(_named, given).IsConfirmed(plan, context.Settings.ClusterName, output);
     }
 
-    /// <summary>This class leaves the question to its caller.</summary>
+    /// <summary>A variant of the command that gets its confirmation from a callback instead of prompting the user.</summary>
     private sealed record Given(string DeleteData, Func<DestroyPlan, bool> Confirms) : DestroyCommand(DeleteData, null)
     {
         public override string Name => nameof(Destroy);

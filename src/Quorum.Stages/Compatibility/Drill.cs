@@ -5,7 +5,7 @@ using Quorum.Hosting;
 
 namespace Quorum.Pipeline;
 
-/// <summary>Runs the command <c>Drill</c> for a program that was written against a release.</summary>
+/// <summary>Runs the <c>Drill</c> command. Kept for compatibility with earlier releases.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Drill(StageContext context, string? kind, string? slot)
 {

@@ -6,7 +6,7 @@ using Quorum.Settings;
 
 namespace Quorum.Pipeline;
 
-/// <summary>Runs the command <c>LocalUp</c> for a program that was written against a release.</summary>
+/// <summary>Runs the <c>LocalUp</c> command. Kept for compatibility with earlier releases.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class LocalUp(QuorumSettings settings, IClock clock)
 {

@@ -5,7 +5,7 @@ using Quorum.Updates;
 
 namespace Quorum.Pipeline;
 
-/// <summary>Runs the command <c>PinAmi</c> for a program that was written against a release.</summary>
+/// <summary>Runs the <c>PinAmi</c> command. Kept for compatibility with earlier releases.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PinAmi(StageContext context)
 {

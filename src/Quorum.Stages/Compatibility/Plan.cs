@@ -3,9 +3,7 @@ using Quorum.Deploy.Planning;
 
 namespace Quorum.Pipeline;
 
-/// <summary>
-/// Makes the plan of <c>Plan</c> without printing it, for a program that was written against a release.
-/// </summary>
+/// <summary>Creates the same plan as <c>Plan</c>, without printing it. Kept for compatibility with earlier releases.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Plan(StageContext context)
 {

@@ -7,7 +7,7 @@ using Quorum.Provisioning;
 
 namespace Quorum.Pipeline;
 
-/// <summary>Runs the command <c>ProvisionInfra</c> for a program that was written against a release.</summary>
+/// <summary>Runs the <c>ProvisionInfra</c> command. Kept for compatibility with earlier releases.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ProvisionInfra(StageContext context)
 {

@@ -7,7 +7,7 @@ using Quorum.Registry;
 
 namespace Quorum.Pipeline;
 
-/// <summary>Runs the command <c>PushToEcr</c> for a program that was written against a release.</summary>
+/// <summary>Runs the <c>PushToEcr</c> command. Kept for compatibility with earlier releases.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PushToEcr(StageContext context, BuiltImage built)
 {

@@ -4,7 +4,7 @@ using Quorum.Inspection;
 
 namespace Quorum.Pipeline;
 
-/// <summary>Runs the command <c>Logs</c> for a program that was written against a release.</summary>
+/// <summary>Runs the <c>Logs</c> command. Kept for compatibility with earlier releases.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RecentLogs(ProvisionedCluster cluster, string? slot)
 {

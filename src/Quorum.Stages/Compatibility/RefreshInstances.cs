@@ -5,7 +5,7 @@ using Quorum.Roll;
 
 namespace Quorum.Pipeline;
 
-/// <summary>Runs the command <c>RefreshInstances</c> for a program that was written against a release.</summary>
+/// <summary>Runs the <c>RefreshInstances</c> command. Kept for compatibility with earlier releases.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RefreshInstances(StageContext context, ProvisionedCluster cluster)
 {

@@ -6,12 +6,12 @@ using Quorum.Snapshots;
 
 namespace Quorum.Pipeline;
 
-/// <summary>Runs the command <c>RestoreData</c> for a program that was written against a release.</summary>
+/// <summary>Runs the <c>RestoreData</c> command. Kept for compatibility with earlier releases.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RestoreData(
     StageContext context, ProvisionedCluster cluster, RestoreRequest request, Action<string> say)
 {
-    /// <summary>The cluster's name. A restore that gives up a shard is refused without it.</summary>
+    /// <summary>The cluster's name, as a confirmation. It is required for a restore that discards a shard's data.</summary>
     public string? Confirm { get; init; }
 
     private RestoreDataCommand Command => RestoreDataCommand.For(request) with { Confirm = Confirm };

@@ -8,7 +8,7 @@ using Quorum.Snapshots.Restore;
 
 namespace Quorum.Pipeline;
 
-/// <summary>Runs the command <c>RestoreDrill</c> for a program that was written against a release.</summary>
+/// <summary>Runs the <c>RestoreDrill</c> command. Kept for compatibility with earlier releases.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RestoreDrill(StageContext context, ProvisionedCluster cluster, string? index)
 {

@@ -7,7 +7,7 @@ using Quorum.Registry;
 
 namespace Quorum.Pipeline;
 
-/// <summary>Runs the command <c>RollService</c> for a program that was written against a release.</summary>
+/// <summary>Runs the <c>RollService</c> command. Kept for compatibility with earlier releases.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RollService(StageContext context, ProvisionedCluster cluster, PushedImage image)
 {

@@ -5,7 +5,7 @@ using Quorum.Roll.Back;
 
 namespace Quorum.Pipeline;
 
-/// <summary>Runs the command <c>Rollback</c> for a program that was written against a release.</summary>
+/// <summary>Runs the <c>Rollback</c> command. Kept for compatibility with earlier releases.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Rollback(StageContext context, ProvisionedCluster cluster, bool ecsAlone = false)
 {

@@ -5,7 +5,7 @@ using Quorum.Rotation;
 
 namespace Quorum.Pipeline;
 
-/// <summary>Runs the command <c>RotateSecrets</c> for a program that was written against a release.</summary>
+/// <summary>Runs the <c>RotateSecrets</c> command. Kept for compatibility with earlier releases.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RotateSecrets(StageContext context, ProvisionedCluster cluster)
 {

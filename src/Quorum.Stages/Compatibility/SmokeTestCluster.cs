@@ -6,7 +6,7 @@ using Quorum.Smoke;
 
 namespace Quorum.Pipeline;
 
-/// <summary>Runs the command <c>SmokeTestCluster</c> for a program that was written against a release.</summary>
+/// <summary>Runs the <c>SmokeTestCluster</c> command. Kept for compatibility with earlier releases.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SmokeTestCluster(
     StageContext context, ProvisionedCluster cluster, string? digest = null, SmokeResult? since = null)
@@ -18,7 +18,9 @@ public sealed class SmokeTestCluster(
         new SingleRun(context, cluster) { Display = new(progress) }
             .RunAsync(new Given(digest, since, writeProbe), results => results.Of<SmokeResult>(), cancellation);
 
-    /// <summary>This class takes its expectations as values. It takes no lock, so it may run beside a roll.</summary>
+    /// <summary>
+    /// A variant of the smoke test whose expected values come from the caller. It takes no lock, so it can run during a roll.
+    /// </summary>
     private sealed record Given(string? Digest, SmokeResult? Result, bool WriteProbe)
         : SmokeCommand("", null, WriteProbe)
     {

@@ -5,7 +5,7 @@ using Quorum.Snapshots;
 
 namespace Quorum.Pipeline;
 
-/// <summary>Runs the command <c>Snapshot</c> for a program that was written against a release.</summary>
+/// <summary>Runs the <c>Snapshot</c> command. Kept for compatibility with earlier releases.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Snapshot(StageContext context, ProvisionedCluster cluster, bool checksums = false)
 {

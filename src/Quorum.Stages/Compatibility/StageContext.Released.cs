@@ -6,43 +6,39 @@ using Quorum.Verification;
 
 namespace Quorum.Pipeline;
 
-// These released members only forward to the capabilities, which the rest of the class does not know.
+// These members are kept for compatibility. They forward to higher-level code that the rest of the class must not depend on.
 public sealed partial class StageContext
 {
     public UpgradeCheck Upgrade => this.Versions;
 
-    /// <summary>
-    /// Asks whose account the credentials belong to, once per run, before anything on AWS is changed.
-    /// </summary>
-    /// <returns>A fact for the stage's outcome.</returns>
-    /// <exception cref="StageException">It is not the account that the settings name.</exception>
+    /// <summary>Checks which account the credentials belong to, once per run, before anything on AWS is changed.</summary>
+    /// <returns>An entry about the account for the stage's outcome.</returns>
+    /// <exception cref="StageException">The credentials belong to a different account than the settings specify.</exception>
     public Task<KeyValuePair<string, string>> RequireAccountAsync(
         IProgress<StageProgress> progress,
         CancellationToken cancellation) =>
         this.CheckAccountAsync(progress, cancellation);
 
-    /// <summary>
-    /// Checks the account only on AWS. The embedded AWS has one account, and may be down in a dry run.
-    /// </summary>
+    /// <summary>Checks the account, but only on real AWS. The embedded AWS has a single account, and may be down in a dry run.</summary>
     public Task RequireAccountOnAwsAsync(IProgress<StageProgress> progress, CancellationToken cancellation) =>
         this.CheckAccountOnAwsAsync(progress, cancellation);
 
     /// <summary>Changes the cluster under its lock, so that a second deployment is refused before it begins.</summary>
-    /// <exception cref="RollLockedException">Somebody else is at work.</exception>
+    /// <exception cref="RollLockedException">Another run holds the cluster's lock.</exception>
     public Task<T> LockedAsync<T>(Func<Task<T>> change, CancellationToken cancellation) =>
         this.Lock.DuringAsync(change, cancellation);
 
-    /// <summary>The cluster as an earlier run provisioned it.</summary>
-    /// <exception cref="StageException">Nothing is provisioned yet, or the embedded AWS does not run.</exception>
+    /// <summary>Returns the cluster that an earlier run provisioned.</summary>
+    /// <exception cref="StageException">Nothing is provisioned yet, or the embedded AWS is not running.</exception>
     public Task<ProvisionedCluster> ReadClusterAsync(CancellationToken cancellation) =>
         this.FindClusterAsync(cancellation);
 
     /// <summary>
-    /// Makes sure that this checkout's embedded AWS answers. Another checkout's may have the port, and its cluster must
-    /// not be touched. It also resolves <see cref="Settings"/>, as <c>LocalUp</c> does for the commands after it.
+    /// Verifies that this checkout's embedded AWS responds. The port may be in use by another checkout, whose cluster must not be changed.
+    /// Also resolves <see cref="Settings"/>, as <c>LocalUp</c> does for the commands that follow it.
     /// </summary>
-    /// <exception cref="StageException">The profile is local, and its embedded AWS does not run.</exception>
-    /// <returns>True when an outdated one was running, and the present one has just taken over.</returns>
+    /// <exception cref="StageException">The profile is local, and its embedded AWS is not running.</exception>
+    /// <returns>True if an outdated embedded AWS was running and has just been replaced by the current version.</returns>
     public Task<bool> RequireLocalCloudAsync(CancellationToken cancellation) =>
         this.CheckLocalCloudAsync(cancellation);
 }

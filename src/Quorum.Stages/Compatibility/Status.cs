@@ -5,7 +5,7 @@ using Spectre.Console;
 
 namespace Quorum.Pipeline;
 
-/// <summary>Runs the command <c>Status</c> for a program that was written against a release.</summary>
+/// <summary>Runs the <c>Status</c> command. Kept for compatibility with earlier releases.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Status(StageContext context, ProvisionedCluster cluster, bool watch, bool json)
 {

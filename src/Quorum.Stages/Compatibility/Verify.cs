@@ -5,7 +5,7 @@ using Quorum.Verification;
 
 namespace Quorum.Pipeline;
 
-/// <summary>Runs the command <c>Verify</c> for a program that was written against a release.</summary>
+/// <summary>Runs the <c>Verify</c> command. Kept for compatibility with earlier releases.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Verify(StageContext context, ProvisionedCluster cluster)
 {

@@ -5,7 +5,7 @@ using Quorum.Roll;
 
 namespace Quorum.Pipeline;
 
-/// <summary>Runs the command <c>WipeSlot</c> for a program that was written against a release.</summary>
+/// <summary>Runs the <c>WipeSlot</c> command. Kept for compatibility with earlier releases.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class WipeSlot(StageContext context, ProvisionedCluster cluster, string? name)
 {

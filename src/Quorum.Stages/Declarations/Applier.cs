@@ -6,8 +6,8 @@ using Quorum.Foundation;
 namespace Quorum.Declarations;
 
 /// <summary>
-/// Carries out changes: definitions, then users, then removals. It writes the receipts first, so that a killed run
-/// leaves nothing that looks hand-made.
+/// Applies changes in this order: definitions, users, removals. The receipts, which record what Quorum manages, are written first, so that
+/// nothing left by a killed run looks as if it was created by hand.
 /// </summary>
 internal sealed class Applier(ElasticsearchClient deploy, ElasticsearchClient superuser, DeclaredUsers users)
 {
@@ -16,8 +16,8 @@ internal sealed class Applier(ElasticsearchClient deploy, ElasticsearchClient su
     /// <summary>The removals that the cluster refused. They keep their receipts, so the next run tries again.</summary>
     public List<Change> NotRemoved { get; } = [];
 
-    /// <returns>The distinct warnings: of removals that were refused, and of what simulated nodes only store.</returns>
-    /// <exception cref="StageException">The cluster refused a change. What the run had applied is undone.</exception>
+    /// <returns>Distinct warnings about refused removals, and about definitions that simulated nodes store but do not use.</returns>
+    /// <exception cref="StageException">The cluster refused a change. The run's earlier changes were undone.</exception>
     public async Task<IEnumerable<string>> ApplyAsync(ChangeSet set, CancellationToken cancellation)
     {
         var changes = set.Changes.Where(change => change.Acts).ToList();
@@ -35,11 +35,12 @@ internal sealed class Applier(ElasticsearchClient deploy, ElasticsearchClient su
     }
 
     /// <summary>
-    /// It keeps the hash of the former file, which shows that an earlier run has finished the definition.
+    /// Returns the receipt to write before a change. It keeps the hash of the previous file, as evidence that an earlier run applied the
+    /// definition completely.
     /// </summary>
     private static Receipt PendingReceipt(Change change)
     {
-        // Quorum made every account, whether a file or a command asked for it.
+        // An account always counts as created by Quorum, whether it came from a file or from a command.
         var isAccount = change.Id.Kind == Kind.User;
         var isMade = change.Verb == Verb.Create || change.Receipt is { Made: true } || isAccount;
         return new(change.Id, isMade, change.Receipt?.Declared ?? Receipt.Pending);
@@ -62,7 +63,7 @@ internal sealed class Applier(ElasticsearchClient deploy, ElasticsearchClient su
         if (refused is null) return;
 
         await WriteReceiptsAsync(pending, change => change.Receipt, cancellation);
-        throw new StageException(refused.Why, $"correct this, then {Advice.Again}; nothing of cluster/ was applied");
+        throw new StageException(refused.Why, $"correct this, then {Advice.Again}; nothing in cluster/ was applied");
     }
 
     /// <returns>Null if all steps succeeded.</returns>
@@ -71,8 +72,8 @@ internal sealed class Applier(ElasticsearchClient deploy, ElasticsearchClient su
         var done = new Stack<Change[]>();
         foreach (var step in steps)
         {
-            // A user takes several requests, so a part of a refused one may have been applied.
-            // A synonym set is stored before the indices find out whether they can load it.
+            // Two kinds of step must be undone even if they were refused. A user takes several requests, so it may be partly applied. A
+            // synonym set is stored before the indices try to load it.
             var why = await TryAsync(step, cancellation);
             if (why is null || step[0].Id.Kind == Kind.User || step[0].Id.Kind == Kind.Synonyms) done.Push(step);
             if (why is null) continue;
@@ -102,7 +103,10 @@ internal sealed class Applier(ElasticsearchClient deploy, ElasticsearchClient su
     private static Change Reversed(Change change) =>
         change.Id.Kind == Kind.User ? DeclaredUsers.Reversed(change) : change with { Wanted = change.Stored };
 
-    /// <summary>Every file is in force by now. So what cannot be removed stays, and does not fail the run.</summary>
+    /// <summary>
+    /// Removes definitions that are no longer declared. All files are already applied, so a refused removal is only a warning, unless it is
+    /// the removal of a user.
+    /// </summary>
     private async Task RemoveAsync(IEnumerable<Change[]> steps, CancellationToken cancellation)
     {
         foreach (var step in steps)
@@ -110,12 +114,12 @@ internal sealed class Applier(ElasticsearchClient deploy, ElasticsearchClient su
             var refusal = await TryAsync(step, cancellation);
             if (refusal is null) continue;
 
-            // A login that should have ended must not go on working in silence.
+            // Fail the run, because a login that should have been removed must not keep working unnoticed.
             if (step[0].Id.Kind == Kind.User)
                 throw new StageException(refusal, $"the files were applied; correct this, then {Advice.Again}");
 
             NotRemoved.AddRange(step);
-            _warnings.Add($"{refusal}; it stays, and the next Deploy tries again");
+            _warnings.Add($"{refusal}; the definition stays in the cluster, and the next Deploy tries again");
         }
     }
 
@@ -134,12 +138,14 @@ internal sealed class Applier(ElasticsearchClient deploy, ElasticsearchClient su
         }
         catch (StageException refused) when (refused.InnerException is null)
         {
-            // With an inner exception AWS is out of reach. The next run then goes on where this one stopped.
+            // An exception with an inner exception means that AWS is unreachable. It is not caught, and the next run resumes from here.
             return $"{refused.Message} → {refused.WayOut}";
         }
     }
 
-    /// <summary>Such a set must not stay: a shard that cannot load it does not start again.</summary>
+    /// <summary>
+    /// Returns whether some shards failed to load a synonym set. The set must then be reverted, or those shards could not restart.
+    /// </summary>
     private static bool IsNotLoaded(Change[] step, ElasticsearchException error) =>
         step[0].Id.Kind == Kind.Synonyms && error.Type == ElasticsearchException.TypePartial;
 

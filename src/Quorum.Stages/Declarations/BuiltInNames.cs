@@ -3,13 +3,15 @@ using Quorum.Foundation;
 
 namespace Quorum.Declarations;
 
-/// <summary>Says how to get what a file with the name of a built-in definition was meant to do.</summary>
+/// <summary>Advises what to do instead when a file has the name of a built-in Elasticsearch definition.</summary>
 internal static class BuiltInNames
 {
-    /// <summary>Tells without a cluster whether every new one of this version has the definition.</summary>
+    /// <summary>Returns whether the definition is built into this Elasticsearch version. Needs no running cluster.</summary>
     public static bool Has(Id id, Version version) => BuiltIns.Of(id.Kind.Api, version).ContainsKey(id.Name);
 
-    /// <summary>Another name alone does not help, because the built-in templates would not use the new one.</summary>
+    /// <summary>
+    /// Returns advice for a name conflict. Renaming is not always enough, because built-in templates would not use the renamed definition.
+    /// </summary>
     public static Remedy RemedyFor(Id id)
     {
         var signal = id.Name.Split('@', '-')[0];
@@ -17,10 +19,10 @@ internal static class BuiltInNames
 
         var component = $"cluster/{Kind.Component.Folder}/{signal}@custom.json";
         if (id.Kind == Kind.Ilm)
-            return $"choose another name, and set index.lifecycle.name to it in {component}";
+            return $"choose another name, and set index.lifecycle.name to that name in {component}";
 
         if (id.Kind == Kind.Pipeline)
-            return $"name it {signal}@custom, which the built-in pipeline calls";
+            return $"name your pipeline {signal}@custom, which the built-in pipeline calls";
 
         return $"put what you want to change into {component}, which the built-in template uses";
     }

@@ -4,8 +4,8 @@ using Quorum.Foundation;
 namespace Quorum.Declarations;
 
 /// <summary>
-/// What a change does. <see cref="Release"/> deletes the receipt and nothing else. <see cref="Leave"/> only tells of
-/// something that a person has changed.
+/// The action of a change. <see cref="Release"/> deletes only the receipt, so Quorum stops managing the definition. <see cref="Leave"/>
+/// only reports a manual change.
 /// </summary>
 internal enum Verb { Create, Update, Adopt, Remove, Release, Keep, Skip, Disable, Enable, Leave }
 
@@ -17,7 +17,7 @@ internal sealed record Change(
     /// <summary>Whether this is a user whose login in SSM does not work.</summary>
     public bool ResetsPassword { get; init; }
 
-    /// <summary>What the change does not reach. The plan shows it below the differences.</summary>
+    /// <summary>A note about what the change does not affect, such as existing indices. The plan shows it below the differences.</summary>
     public string? Note { get; init; }
 
     public IEnumerable<string> Differences
@@ -35,19 +35,19 @@ internal sealed record Change(
     public override string ToString() => $"{Verb.ToString().ToLowerInvariant()} {Id}{(Why is null ? "" : $": {Why}")}";
 }
 
-/// <summary>The changes that make a cluster match the folder. Computing them sends no request.</summary>
-/// <param name="ByHand">The definitions that have neither a file nor a receipt, and are not built in.</param>
+/// <summary>The changes that make a cluster match <c>cluster/</c>. They are computed without sending any request.</summary>
+/// <param name="ByHand">The manually created definitions: they have no file and no receipt, and are not built in.</param>
 internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id> ByHand)
 {
-    /// <summary>What the cluster has.</summary>
+    /// <summary>The cluster's definitions before the changes.</summary>
     public IReadOnlyDictionary<Id, Definition> Before { get; private init; } = new Dictionary<Id, Definition>();
 
-    /// <summary>What the cluster will have.</summary>
+    /// <summary>The cluster's definitions after the changes.</summary>
     public IReadOnlyDictionary<Id, Definition> After { get; private init; } = new Dictionary<Id, Definition>();
 
     public bool Acts => Changes.Any(change => change.Acts);
 
-    /// <summary>Names what is removed or disabled, for the result line. It is empty if nothing is.</summary>
+    /// <summary>The part of the summary line that lists removed and disabled definitions. Empty if there are none.</summary>
     public string Losses => string.Concat(
         from change in Changes
         where change.Verb is Verb.Remove or Verb.Disable
@@ -55,10 +55,10 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
         select $"; {(ids.Key == Verb.Remove ? "removed" : "disabled")} {string.Join(", ", ids)}");
 
     /// <summary>
-    /// Returns the changes that the nodes refuse, and those that need them. Removals wait with them, because what is still in force
-    /// may use the removed definition. The end of a login never waits.
+    /// Returns the changes that must wait: the changes that the nodes refuse, and all that depend on them. Removals also wait, because a
+    /// definition that is not updated yet may still use what would be removed. Disabling a login never waits.
     /// </summary>
-    /// <param name="refusals">Lines that say "refuses" and the definition's name.</param>
+    /// <param name="refusals">Messages that contain the word "refuses", followed by the definition's name.</param>
     public IReadOnlyList<Change> HeldUpBy(IReadOnlyList<string> refusals)
     {
         var acting = Changes.Where(change => change.Acts).ToList();
@@ -73,13 +73,13 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
         static bool Names(string line, Id id) => ":,".Any(end => line.Contains($"refuses {id}{end}", StringComparison.Ordinal));
     }
 
-    /// <summary>Returns only the changes that add or remove a login or its API key, and those of the logins' roles.</summary>
+    /// <summary>Returns only the changes that add or remove a login or its API key, plus the changes to those logins' roles.</summary>
     public ChangeSet OfLogins()
     {
         var logins = Changes.Where(AddsOrRemovesALogin).ToList();
         var neededRoles = logins.SelectMany(login => login.Wanted?.Needs ?? []).ToHashSet();
 
-        // A role stays while a definition uses it whose own change comes later.
+        // Keep a role that another definition still uses, because that definition is not changed until later.
         var others = Before.Values.Where(stored => !stored.IsDisabled).ExceptBy(logins.Select(login => login.Id), stored => stored.Id);
         var freedRoles = logins.SelectMany(login => login.Stored?.Uses ?? []).Except(others.SelectMany(stored => stored.Uses)).ToHashSet();
 
@@ -92,7 +92,7 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
     {
         { Verb: Verb.Create or Verb.Enable or Verb.Disable } => true,
 
-        // An interrupted run may have made only a part of the login.
+        // An interrupted run may have created only part of the login.
         { Verb: Verb.Update, Receipt.Stored: Receipt.Pending } => true,
         { Verb: Verb.Update } => DeclaredUsers.HasKey(change.Wanted) != DeclaredUsers.HasKey(change.Stored),
         _ => false,
@@ -146,13 +146,12 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
 
         if (content.Unsupported.Contains(wanted.Id.Kind)) return To(Verb.Skip, NoApi(wanted.Id));
         if (ClashingOldTemplate(wanted, content) is { } old)
-            return To(Verb.Skip, $"{old} has the same priority; delete that one by hand");
+            return To(Verb.Skip, $"{old} has the same priority; delete {old} by hand");
 
         if (stored is null) return To(Verb.Create);
         if (stored.IsDisabled)
-            return To(Verb.Enable, $"it has the password that it had{KeyNote(wanted, "is a new one")}");
-
-        if (receipt is null) return To(Verb.Adopt, "it was made by hand, and follows its file from now on");
+            return To(Verb.Enable, $"it keeps its previous password{KeyNote(wanted, "is new")}");
+        if (receipt is null) return To(Verb.Adopt, "it was made by hand, and is managed by its file from now on");
         if (receipt.Stored == Receipt.Pending) return To(Verb.Update, "an earlier run was interrupted");
         if (Drift.ToMend(stored, content) is { } drift) return To(Verb.Update, drift);
         if (receipt.Stored != stored.Hash) return To(Verb.Update, "it was changed in the cluster");
@@ -165,8 +164,8 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
             };
     }
 
-    /// <summary>Decides about each definition that has a receipt but no file.</summary>
-    /// <param name="after">What the cluster will have. This method takes the removed definitions out of it.</param>
+    /// <summary>Decides what to do with each definition that Quorum applied earlier but that no longer has a file.</summary>
+    /// <param name="after">The definitions that the cluster will have. This method deletes the removed definitions from it.</param>
     private static List<Change> Removals(
         ClusterContent content, List<Id> declaredIds, Dictionary<Id, Definition> after, ProfileNames? profiles)
     {
@@ -175,7 +174,7 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
             .OrderByDescending(receipt => Array.IndexOf(Kind.InOrder, receipt.Id.Kind))
             .ToList();
 
-        // A removal can leave another definition unused, so the rest is decided again after each one.
+        // A removal can leave another definition unused, so the remaining definitions are re-evaluated after each removal.
         var removals = new List<Change>();
         while (undecided.Select(Decide).FirstOrDefault(change => change.Acts) is { } next)
         {
@@ -196,9 +195,9 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
         var stored = content.Stored.GetValueOrDefault(id);
 
         if (content.Unsupported.Contains(id.Kind)) return To(Verb.Skip, NoApi(id));
-        if (stored is null) return To(Verb.Release, "it is gone already");
-        if (!receipt.Made) return To(Verb.Release, "it was made by hand, and stays");
-        if (id.Kind == Kind.User) return To(Verb.Disable, $"its password is kept{KeyNote(stored, "ends")}");
+        if (stored is null) return To(Verb.Release, "it no longer exists in the cluster");
+        if (!receipt.Made) return To(Verb.Release, "it was made by hand, and stays in the cluster, but Quorum stops managing it");
+        if (id.Kind == Kind.User) return To(Verb.Disable, $"its password is kept{KeyNote(stored, "is invalidated")}");
         if (!id.Kind.IsOneFile && profiles?.In(id.Name) is { } profile) return To(Verb.Keep, NamedAfter(profile));
 
         var user = content.UserOf(stored, after.Values);
@@ -208,8 +207,8 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
     }
 
     /// <summary>
-    /// An earlier release stored a file such as <c>logs.staging.json</c> as the template <c>logs.staging</c>.
-    /// Returns that template if it has the wanted priority, because Elasticsearch then cannot have both.
+    /// Returns a leftover template with the same priority as the declared template, since Elasticsearch does not allow both. Such leftovers
+    /// exist because an earlier release stored <c>logs.staging.json</c> as the template <c>logs.staging</c>.
     /// </summary>
     private static Id? ClashingOldTemplate(Definition wanted, ClusterContent content)
     {
@@ -220,13 +219,13 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
     }
 
     private static string NamedAfter(string profile) =>
-        $"an earlier release applied it under this name, but such a file is now for the profile {profile} only; "
-        + "it stays in force until you delete it by hand";
+        $"an earlier release of Quorum applied it under this name, but .{profile} in a file name now only selects the profile {profile}; "
+        + "the definition stays in effect until you delete it by hand";
 
     private static string KeyNote(Definition user, string fate) =>
         DeclaredUsers.HasKey(user) ? $", but its API key {fate}" : "";
 
-    private static string NoApi(Id id) => $"this Elasticsearch has no {id.Kind.Api}";
+    private static string NoApi(Id id) => $"this Elasticsearch has no {id.Kind.Api} API";
 
     private static void RequireNoProblems(
         ClusterContent content,
@@ -255,7 +254,7 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
         if (profiles?.In(needed.Name) is { } profile)
         {
             var name = needed.Name[..^(profile.Length + 1)];
-            return $"write {name}: the profile in a file's name is no part of the definition's";
+            return $"write {name}: the profile suffix of a file name is not part of the definition's name";
         }
 
         if (needed.Name.StartsWith('.'))

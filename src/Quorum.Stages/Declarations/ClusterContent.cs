@@ -5,17 +5,17 @@ using Quorum.Elasticsearch;
 
 namespace Quorum.Declarations;
 
-/// <summary>What a cluster has of the things that <c>cluster/</c> can declare.</summary>
+/// <summary>A cluster's current templates, policies, settings and other definitions that <c>cluster/</c> can declare.</summary>
 internal sealed partial class ClusterContent
 {
     public Dictionary<Id, Definition> Stored { get; } = [];
 
     public Dictionary<Id, Receipt> Receipts { get; } = [];
 
-    /// <summary>The transient settings. Each is in force instead of the persistent one of its name.</summary>
+    /// <summary>The transient settings. Each overrides the persistent setting of the same name.</summary>
     public Dictionary<string, JsonNode?> Transient { get; } = [];
 
-    /// <summary>Why a user's login in SSM does not work. Only a run that may read the logins can know.</summary>
+    /// <summary>The users whose login in SSM does not work, with the reason. Empty if the run has no permission to read logins.</summary>
     public Dictionary<Id, string> BrokenLogins { get; } = [];
 
     /// <summary>The settings of the planned <c>elasticsearch.yml</c> that have a single value.</summary>
@@ -24,12 +24,15 @@ internal sealed partial class ClusterContent
     /// <summary>The kinds for which this Elasticsearch has no API, such as roles without security.</summary>
     public HashSet<Kind> Unsupported { get; } = [];
 
-    /// <summary>The roles of an earlier release may not read synonym sets. Deploy renews them before it applies a file.</summary>
+    /// <summary>
+    /// Whether Quorum lacks permission to read synonym sets, because its roles date from an earlier release. Deploy updates the roles
+    /// before it applies any file.
+    /// </summary>
     public bool HidesSynonyms { get; private set; }
 
     public List<IndexSettings> Indices { get; } = [];
 
-    /// <summary>False when the cluster could not be asked.</summary>
+    /// <summary>False if the cluster could not be queried.</summary>
     public bool IsKnown { get; init; } = true;
 
     public SortedSet<string> Repositories { get; } = ["quorum"];
@@ -40,7 +43,8 @@ internal sealed partial class ClusterContent
     public Func<Definition, string?> TooLarge { get; set; } = _ => null;
 
     /// <summary>
-    /// The definitions that the last deployment had files for, as the cluster stores them. One that is gone is empty.
+    /// The current state of each definition that the last deployment applied from a file. A definition that was deleted since has an empty
+    /// body.
     /// </summary>
     public IReadOnlyList<Definition> Applied =>
     [
@@ -59,7 +63,7 @@ internal sealed partial class ClusterContent
         return receipt.Stored == Stored.GetValueOrDefault(wanted.Id)?.Hash;
     }
 
-    /// <summary>Reads what tells a change by hand. No file of the checkout has a part in it.</summary>
+    /// <summary>Reads the definitions and receipts that are needed to detect manual changes. Uses no file of the checkout.</summary>
     public static async Task<ClusterContent> ReadAppliedAsync(ElasticsearchClient client, CancellationToken cancellation)
     {
         var content = new ClusterContent();
@@ -111,7 +115,9 @@ internal sealed partial class ClusterContent
         return user?.Id.ToString();
     }
 
-    /// <summary>Whether the template matches the index or its data stream, and no other template outranks it.</summary>
+    /// <summary>
+    /// Returns whether the template matches the index or its data stream, and no matching template has a higher priority.
+    /// </summary>
     public static bool IsTemplateOf(string index, Definition template, IReadOnlyCollection<Definition> others)
     {
         var backing = BackingIndex().Match(index);
@@ -142,7 +148,9 @@ internal sealed partial class ClusterContent
         foreach (var kind in Kind.InOrder.Except([Kind.Setting, Kind.Synonyms])) await ReadDefinitionsAsync(client, kind, cancellation);
     }
 
-    /// <summary>Each set costs a request, so only those are read that a file or a receipt names, unless all are asked for.</summary>
+    /// <summary>
+    /// Reads synonym sets. Each set takes one request, so by default only the sets that a file or a receipt refers to are read.
+    /// </summary>
     private async Task ReadSynonymsAsync(
         ElasticsearchClient client, IReadOnlyList<Definition> declared, bool all, CancellationToken cancellation)
     {

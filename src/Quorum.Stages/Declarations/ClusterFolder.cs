@@ -7,16 +7,18 @@ using Quorum.Settings;
 
 namespace Quorum.Declarations;
 
-/// <summary>Reads the files of <c>cluster/</c>, without asking a cluster.</summary>
+/// <summary>Reads the files of <c>cluster/</c>, without contacting a cluster.</summary>
 internal static class ClusterFolder
 {
     public const string Name = "cluster";
 
-    /// <summary>The number is limited because each definition has a receipt in the cluster's settings.</summary>
+    /// <summary>
+    /// The maximum number of definitions. The limit exists because each definition adds an entry to the cluster settings.
+    /// </summary>
     public const int MaxDefinitions = 500;
 
-    /// <returns>The definitions in the order in which they are applied. There are none without the folder.</returns>
-    /// <exception cref="StageException">A file is refused. The message lists each problem with its place.</exception>
+    /// <returns>The definitions in the order in which they are applied, or an empty list if the folder does not exist.</returns>
+    /// <exception cref="StageException">A file is invalid. The message lists each problem with its file and line.</exception>
     public static IReadOnlyList<Definition> Read(
         string root, ElasticsearchVersion version, ProfileNames? profiles = null, Findings? findings = null)
     {
@@ -35,7 +37,7 @@ internal static class ClusterFolder
             {
                 if (found.TryAdd(definition.Id, definition)) continue;
 
-                findings.Refuse(path, null, $"{definition.Id} is also in {found[definition.Id].Place}", "keep one");
+                findings.Refuse(path, null, $"{definition.Id} is also in {found[definition.Id].Place}", "keep one of the two");
             }
 
             if (index >= MaxDefinitions || found.Count > MaxDefinitions)
@@ -49,7 +51,7 @@ internal static class ClusterFolder
         return [.. found.Values.OrderBy(definition => Array.IndexOf(Kind.InOrder, definition.Id.Kind))];
     }
 
-    /// <summary>Returns warnings about what the files say validly, but perhaps by mistake.</summary>
+    /// <summary>Returns warnings about file content that is valid but may be a mistake.</summary>
     public static IReadOnlyList<string> Warnings(QuorumSettings settings)
     {
         var findings = new Findings(Name);

@@ -6,7 +6,7 @@ using Quorum.Secrets;
 
 namespace Quorum.Declarations;
 
-/// <summary>Applies <c>users.yml</c>. Each entry is an <see cref="Account"/>, as a command would make it.</summary>
+/// <summary>Applies <c>users.yml</c>. Each entry becomes the same <see cref="Account"/> that a login command would create.</summary>
 internal sealed class DeclaredUsers(SecretStore store, SecretNames names, ElasticsearchClient superuser)
 {
     public const string KeyField = "api_key", OwnPasswordField = "own_password";
@@ -26,13 +26,13 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
             ["own_role"] = ownRole?.DeepClone(),
         };
 
-        // A login without a key has no such field, so that the receipts of earlier releases still fit.
+        // Omit the field if the login has no API key, so that the hashes recorded by earlier releases still match.
         if (key is { IsWanted: true }) body[KeyField] = $"{key}";
         if (ownsPassword) body[OwnPasswordField] = true;
         return body;
     }
 
-    /// <summary>Gives a reader the rights that it needs in Kibana. It changes no other definition.</summary>
+    /// <summary>Adds the Kibana permissions to a reader account. Returns any other definition unchanged.</summary>
     public static Definition WithKibana(Definition definition)
     {
         var account = definition.Account?.WithKibana(true);
@@ -42,8 +42,8 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
     }
 
     /// <summary>
-    /// Chooses the rights of an application whose entry names none. It keeps the wide rights that an earlier release
-    /// gave it. Every other application gets narrow rights.
+    /// Chooses the permissions of an application whose entry does not set <c>rights</c>. An application that got the wide permissions from
+    /// an earlier release keeps them. All others get the narrow permissions.
     /// </summary>
     public static Definition WithKeptRights(Definition definition, ClusterContent content)
     {
@@ -55,7 +55,9 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
         return definition with { Account = kept, Body = Body(kept) };
     }
 
-    /// <summary>Joins the two users of each account, so that a password rotation does not count as a change.</summary>
+    /// <summary>
+    /// Merges each account's two Elasticsearch users into one definition, so that a password rotation does not count as a change.
+    /// </summary>
     public static IEnumerable<Definition> Join(IEnumerable<Definition> users, ClusterContent content)
     {
         foreach (var account in users.GroupBy(user => MarkOf(user) ?? FormerAccountOf(user, content)))
@@ -84,7 +86,7 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
 
     private static string? MarkOf(Definition user) => user.Body["metadata"]?[ClusterAccounts.AccountKey]?.ToString();
 
-    /// <summary>A user without Quorum's mark still belongs to an account of its name that a Deploy has made.</summary>
+    /// <summary>Returns the account of a user that has lost Quorum's metadata, if Deploy created an account with a matching name.</summary>
     private static string? FormerAccountOf(Definition user, ClusterContent content)
     {
         if (user.Id.Name is not [.. var account, '-', 'a' or 'b']) return null;
@@ -99,7 +101,7 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
         && $"{user.Body["metadata"]?[ClusterAccounts.DisabledKey]}" != ClusterAccounts.ByQuorum;
 
     /// <summary>
-    /// Returns the change that takes this one back. A new user is only disabled, so no password is lost.
+    /// Returns the change that reverts the given change. A new user is disabled rather than deleted, so no password is lost.
     /// </summary>
     public static Change Reversed(Change change)
     {
@@ -115,7 +117,7 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
         return change with { Verb = Verb.Update, Wanted = stored with { Account = account } };
     }
 
-    /// <summary>Tells how to enable or delete each login that these changes disable.</summary>
+    /// <summary>Returns advice on how to re-enable or delete each login that these changes disable.</summary>
     public static Remedy HowToDelete(ChangeSet set) =>
         Remedy.Join(set.Changes.Where(change => change.Verb == Verb.Disable).Select(HowToDelete));
 
@@ -124,10 +126,10 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
         var name = disabled.Id.Name;
         var account = new Account(name, [.. disabled.Stored!.Uses.Select(role => role.Name)]);
         var command = account.Command.With("--login-action", "remove");
-        return $"put {name} back into users.yml to enable it again, or delete it for good: {command}";
+        return $"put {name} back into users.yml to enable it again, or delete it permanently: {command}";
     }
 
-    /// <exception cref="StageException">A password that is needed is missing or unfit.</exception>
+    /// <exception cref="StageException">A required password is missing or invalid.</exception>
     public async Task RequirePasswordsAsync(ChangeSet set, CancellationToken cancellation)
     {
         foreach (var change in set.Changes.Where(change => change.Acts))
@@ -137,7 +139,8 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
         }
     }
 
-    /// <exception cref="StageException">A login gets its first API key, and requests go by RunCommand.</exception>
+    /// <exception cref="StageException">A login needs its first API key, which requires a tunnel, but the cluster is reached through
+    /// RunCommand.</exception>
     public async Task RequireTunnelForKeysAsync(ChangeSet set, CancellationToken cancellation)
     {
         var firstKeys = set.Changes.Where(change => change.Acts && HasKey(change.Wanted) && !HasKey(change.Stored));
@@ -157,7 +160,7 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
             return;
         }
 
-        // A new account uses the password that is already stored for its first user.
+        // Store the initial password before creating the account, because a new account uses the password that it finds in SSM.
         var password = await InitialPasswordAsync(change, cancellation);
         if (password is not null)
         {
@@ -165,7 +168,7 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
             await store.WriteSecretAsync(parameter, password, overwrite: true, cancellation);
         }
 
-        // The whole role is replaced, because somebody may have added a kind of right that the account ignores.
+        // Replace the entire role, because somebody may have added a kind of privilege that Account does not model.
         var roleName = account.OwnRole?.Name ?? account.Roles.FirstOrDefault(role => new Id(Kind.Role, role).IsQuorums);
         if (roleName is not null && change.Wanted.Body["own_role"] is JsonObject rights)
             await superuser.DefineAsync(new Id(Kind.Role, roleName).Path, rights, cancellation);
@@ -175,12 +178,12 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
         if (change.ResetsPassword) await ResetPasswordAsync(account.Name, cancellation);
     }
 
-    /// <summary>Quorum keeps the password of each of its users, so a user without one is somebody else's.</summary>
+    /// <summary>Refuses to take over a user that Quorum did not create. Such a user is recognized by having no password in SSM.</summary>
     private async Task RequireOursAsync(string user, Change change, CancellationToken cancellation)
     {
         if (await store.ReadAsync(names.UserPassword(user), cancellation) is not null) return;
 
-        var problem = $"{change.Id} needs the user {user}, which somebody made by hand";
+        var problem = $"{change.Id} needs the Elasticsearch user name {user}, but somebody created a user of that name by hand";
         throw ClusterFolder.Refused([$"{problem} → delete that user"]);
     }
 
@@ -194,9 +197,7 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
         }
     }
 
-    /// <summary>
-    /// Gives the user the password of its login in SSM, because that is the one that its clients have.
-    /// </summary>
+    /// <summary>Resets the user's password to the value in SSM, which is the password that clients use.</summary>
     private async Task ResetPasswordAsync(string account, CancellationToken cancellation)
     {
         var login = await new LoginReader(store, names).CredentialsAsync(account, cancellation);
@@ -215,7 +216,7 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
 
         throw new StageException(
             $"{change.Wanted.Place}: the SSM parameter {parameter} is missing, "
-            + $"or is not {MinPassword} or more letters and digits.",
-            "store it as a SecureString, or delete initial_password to have one made");
+            + $"or its value does not consist of {MinPassword} or more letters and digits.",
+            "store the password there as a SecureString, or delete initial_password to let Quorum generate a password");
     }
 }

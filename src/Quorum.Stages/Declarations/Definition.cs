@@ -12,24 +12,22 @@ internal sealed record Definition(Id Id, JsonNode Body, string Place = "")
     /// <summary>The account of a declared user. It is null for every other definition.</summary>
     public Account? Account { get; init; }
 
-    /// <summary>The SSM parameter, below the cluster's path, with a new user's password.</summary>
+    /// <summary>The name of the SSM parameter that holds a new user's password, relative to the cluster's SSM path.</summary>
     public string? InitialPassword { get; init; }
 
     /// <summary>The profile that the file is named after, or null if the file is for all profiles.</summary>
     public string? Profile { get; init; }
 
-    /// <summary>Whether this is a stored user that was disabled because its entry left the file.</summary>
+    /// <summary>Whether this is a stored user that was disabled because its entry was removed from <c>users.yml</c>.</summary>
     public bool IsDisabled { get; init; }
 
-    /// <summary>
-    /// The version of Elasticsearch that a file was read for. It is null for what the cluster stores.
-    /// </summary>
+    /// <summary>The Elasticsearch version that the file was validated for, or null if the definition was read from the cluster.</summary>
     public Version? Version { get; init; }
 
     /// <summary>The users of a stored account that somebody has disabled by hand.</summary>
     public IReadOnlyList<string> DisabledUsers { get; init; } = [];
 
-    /// <summary>The users of a stored account that have lost Quorum's metadata, because a PUT replaces it.</summary>
+    /// <summary>The account's users that have lost Quorum's metadata because somebody overwrote them with a PUT request.</summary>
     public IReadOnlyList<string> UnmarkedUsers { get; init; } = [];
 
     public string Hash => JsonTree.Hash(Body);
@@ -53,9 +51,9 @@ internal sealed record Definition(Id Id, JsonNode Body, string Place = "")
     }
 
     /// <summary>
-    /// The definitions that must exist. A pipeline needs none, because it may compute the name of the next pipeline,
-    /// or work without it. What a lifecycle policy waits for is checked apart, because Quorum's own policy counts too.
-    /// So is a synonym set, because a cluster that does not exist yet is known to have none.
+    /// The definitions that must exist for this definition to work. Three kinds of reference are not included. A pipeline's references may
+    /// be computed or optional. The snapshot policy that a lifecycle policy waits for is checked separately, because it may be Quorum's own
+    /// policy. Synonym sets are checked separately, so that the check also covers a cluster that does not exist yet.
     /// </summary>
     public IEnumerable<Id> Needs => Id.Kind == Kind.Pipeline || Id.Kind == Kind.Setting || Id.Kind == Kind.Ilm
         ? []

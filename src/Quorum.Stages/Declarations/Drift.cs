@@ -3,10 +3,10 @@ using Quorum.Running;
 
 namespace Quorum.Declarations;
 
-/// <summary>Finds what was changed by hand, and does not show in the stored body of a definition.</summary>
+/// <summary>Finds manual changes that a comparison of definition bodies does not reveal, such as a changed password.</summary>
 internal static class Drift
 {
-    /// <returns>What Deploy must mend of a user, or null if there is nothing.</returns>
+    /// <returns>The reason why Deploy must repair the user, or null if no repair is needed.</returns>
     public static string? ToMend(Definition stored, ClusterContent content)
     {
         if (stored.UnmarkedUsers.Count > 0) return $"{Words.List(stored.UnmarkedUsers)} was replaced by hand";
@@ -15,8 +15,8 @@ internal static class Drift
     }
 
     /// <summary>
-    /// Returns what Deploy leaves as it is. People disable a user or set a transient value in an emergency, and the
-    /// next push must not take that back.
+    /// Returns the manual changes that Deploy leaves in place. People disable a user or set a transient value in an emergency, and the next
+    /// deployment must not revert that.
     /// </summary>
     public static IEnumerable<Change> ToLeave(Definition wanted, ClusterContent content)
     {
@@ -41,7 +41,7 @@ internal static class Drift
 
             var stored = content.Stored.GetValueOrDefault(definition.Id);
             var why = Changed(stored, receipt, content);
-            if (why is not null) yield return $"{definition.Id}: {why} → {Advice.Deploy} puts it back";
+            if (why is not null) yield return $"{definition.Id}: {why} → to restore it, run {Advice.Deploy}";
 
             foreach (var left in ToLeave(stored ?? definition, content)) yield return $"{left.Id}: {left.Why}";
         }
@@ -58,7 +58,7 @@ internal static class Drift
     {
         var enable = Superuser.Curl("PUT", $"/_security/user/{user}/_enable");
         return new(
-            $"{user} was disabled by hand, and cannot log in", $"take it out of users.yml, or enable it: {enable}");
+            $"{user} was disabled by hand, and cannot log in", $"remove it from users.yml, or enable it: {enable}");
     }
 
     private static Problem? Hidden(Definition setting, ClusterContent content)
@@ -69,6 +69,6 @@ internal static class Drift
         var name = setting.Id.Name;
         var value = JsonTree.LooksSecret(name, transient) ? "(secret)" : string.Join(", ", JsonTree.Texts(transient));
         var clear = Superuser.Curl("PUT", Kind.Setting.Api).With("--curl-body", $$$"""{"transient":{"{{{name}}}":null}}""");
-        return new($"the transient value {value} was set by hand, and is in force instead", $"clear it: {clear}");
+        return new($"the transient value {value} was set by hand, and overrides the declared value", $"clear the transient value: {clear}");
     }
 }

@@ -4,16 +4,16 @@ using Quorum.Declarations.Known;
 namespace Quorum.Declarations;
 
 /// <summary>
-/// Recognizes what Elasticsearch and Kibana make for themselves without the marks of a built-in definition. A file may
-/// still declare such a thing, and once a person has put something into one, it is theirs.
+/// Recognizes definitions that Elasticsearch and Kibana create for themselves but do not mark as built in. A file may still declare such a
+/// definition. A placeholder that a person has filled in counts as that person's definition.
 /// </summary>
 internal static class ElasticsOwn
 {
-    /// <summary>Nothing but their names tells these from what people make.</summary>
+    /// <summary>Definitions created by Elastic's products that can be recognized only by name.</summary>
     private static readonly Vocabulary Unmarked =
         new("kibana-event-log-policy kibana_sample_data_* xpack_monitoring_*");
 
-    /// <summary>A node sets these by itself: a note of what is in use, and what an upgrade no longer knows.</summary>
+    /// <summary>Settings that Elasticsearch sets by itself: a usage flag, and the settings that it archives after an upgrade.</summary>
     private static readonly Vocabulary OwnSettings = new("logsdb.prior_logs_usage archived.*");
 
     public static bool Includes(Definition stored)
@@ -22,11 +22,11 @@ internal static class ElasticsOwn
         if (stored.Id.Kind == Kind.Setting) return OwnSettings.Has(name);
         if (Unmarked.Has(name) || CallsItselfInternal(stored.Body)) return true;
 
-        // People use these names too, so a name alone decides nothing.
+        // Users also choose these names, so a matching name alone is not enough.
         return BuiltIns.ManagedNames.Has(name) && (IsForSystemIndices(stored) || IsPlaceholder(stored));
     }
 
-    // The mark alone proves nothing, because other projects use it too, and a copy keeps it.
+    // _meta.managed alone is not enough, because other projects set it too, and a copied definition keeps it.
     private static bool CallsItselfInternal(JsonNode body)
     {
         var description = $"{body["description"]} {body["_meta"]?["description"]}";
@@ -38,8 +38,8 @@ internal static class ElasticsOwn
         && JsonTree.Texts(stored.Body["index_patterns"]).All(pattern => pattern.StartsWith('.'));
 
     /// <summary>
-    /// Kibana leaves a policy without any action for people to fill in, and points to it from the component template
-    /// <c>NAME@custom</c>.
+    /// Returns whether the definition is a placeholder that Kibana creates for users to fill in: a lifecycle policy without actions, or the
+    /// component template <c>NAME@custom</c> that refers to the policy.
     /// </summary>
     private static bool IsPlaceholder(Definition stored)
     {

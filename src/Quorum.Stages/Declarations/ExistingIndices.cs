@@ -1,10 +1,10 @@
 namespace Quorum.Declarations;
 
-/// <summary>Tells that a changed template does not reach the indices that exist, which people often expect.</summary>
+/// <summary>Points out that a template change does not affect existing indices, because people often expect that it does.</summary>
 internal static class ExistingIndices
 {
     /// <param name="all">The definitions that the cluster will have.</param>
-    /// <returns>Null when the change is not one of a template, or no index matches it.</returns>
+    /// <returns>Null if the change affects no template, or if no existing index matches the template.</returns>
     public static string? NoteOn(Change change, ClusterContent content, IReadOnlyCollection<Definition> all)
     {
         var changesBody = change.Verb == Verb.Create || change.Differences.Any();
@@ -19,7 +19,7 @@ internal static class ExistingIndices
         var which = indices.Count == 1
             ? $"the existing index {indices[0]} stays as it is"
             : $"{indices.Count} existing indices stay as they are, such as {indices[0]}";
-        return $"{which}; only new indices get this, a data stream at its next rollover";
+        return $"{which}; the change applies only to new indices, and to a data stream at its next rollover";
     }
 
     private static bool IsOrUses(Definition template, Id id) =>

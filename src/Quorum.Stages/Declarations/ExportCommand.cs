@@ -9,7 +9,7 @@ using Quorum.Settings;
 
 namespace Quorum.Declarations;
 
-/// <summary>Writes what was made by hand in the cluster into <c>cluster/</c>. It overwrites no file.</summary>
+/// <summary>Exports the cluster's manually created definitions to <c>cluster/</c>. It never overwrites a file.</summary>
 internal sealed record ExportCommand : Command
 {
     public override Effect Effect => Effect.ChangesThisMachine;
@@ -27,7 +27,7 @@ internal sealed record ExportCommand : Command
 
         var folder = Path.Combine(run.Settings.Root, ClusterFolder.Name);
         var (files, leftOut) = Collect(run.Context, folder, content, declared);
-        if (content.HidesSynonyms) leftOut.Add($"left out the synonym sets: Quorum may read them after {Advice.Deploy}");
+        if (content.HidesSynonyms) leftOut.Add($"left out the synonym sets: Quorum cannot read them until you run {Advice.Deploy}");
         if (write)
         {
             foreach (var (path, body) in files) Write(Path.Combine(folder, path), body);
@@ -37,11 +37,13 @@ internal sealed record ExportCommand : Command
         return Outcome(files.Count, write).With([.. warnings, .. NotOfPeople(content, declared)]);
     }
 
-    /// <summary>Names what is left out although nothing marks it as built in.</summary>
+    /// <summary>
+    /// Lists the definitions that are skipped because Elasticsearch or Kibana created them, although they are not marked as built in.
+    /// </summary>
     private static IEnumerable<KeyValuePair<string, string>> NotOfPeople(ClusterContent content, List<Id> declared) =>
         from stored in content.Stored.Values
         where !stored.IsBuiltIn && ElasticsOwn.Includes(stored) && !declared.Contains(stored.Id)
-        select KeyValuePair.Create($"{stored.Id}", "left out, because Elasticsearch or Kibana made it");
+        select KeyValuePair.Create($"{stored.Id}", "left out, because Elasticsearch or Kibana created it");
 
     private StageOutcome Outcome(int files, bool write)
     {
@@ -53,7 +55,7 @@ internal sealed record ExportCommand : Command
             : StageOutcome.Planned(Name, $"would write {what}");
     }
 
-    /// <summary>Returns the files to write by their paths, and a line for each thing that is left out.</summary>
+    /// <summary>Returns the files to write, keyed by path, and a message for each skipped definition.</summary>
     private static (Dictionary<string, JsonObject> Files, List<string> LeftOut) Collect(
         StageContext context, string folder, ClusterContent content, List<Id> declared)
     {
@@ -84,13 +86,15 @@ internal sealed record ExportCommand : Command
         if (id.Kind == Kind.OtherUser) return "its password cannot be read";
         if (JsonTree.Leaves(body).Any(leaf => JsonTree.LooksSecret(leaf.Path, leaf.Value)))
             return "it seems to hold a secret";
-        return isTaken ? "its file exists; add it by hand" : null;
+        return isTaken ? "its file already exists; add the definition to that file by hand" : null;
     }
 
-    /// <summary>Tries the file in a folder of its own, so that none is written that would stop the next plan.</summary>
+    /// <summary>
+    /// Validates the file in a temporary folder first, so that Export never writes a file that the next plan would reject.
+    /// </summary>
     private static string? WhyUnreadable(StageContext context, Id id, string path, JsonObject body)
     {
-        const string noName = "a file cannot have its name";
+        const string noName = "its name cannot be used as a file name";
         if (id.Kind != Kind.Setting && !CanBeFileName(id.Name, context.Settings)) return noName;
 
         var root = Directory.CreateTempSubdirectory("quorum-export-");
@@ -111,7 +115,10 @@ internal sealed record ExportCommand : Command
         }
     }
 
-    /// <summary>A name that ends like a profile's would be read as that profile's variant of another file.</summary>
+    /// <summary>
+    /// Returns whether the name is usable as a file name. A name with a profile suffix is not, because the file would be read as that
+    /// profile's variant of another definition.
+    /// </summary>
     private static bool CanBeFileName(string name, QuorumSettings settings)
     {
         char[] forbidden = [.. "/\\:*?\"<>|", .. Path.GetInvalidFileNameChars()];

@@ -8,13 +8,13 @@ using Task = System.Threading.Tasks.Task;
 namespace Quorum.Cluster.Slots;
 
 /// <summary>
-/// Deregisters container instances whose agent is not connected. When such an instance ends, ECS keeps it registered
-/// for ever, and then refuses to delete the cluster.
+/// Deregisters container instances whose agent is disconnected. If such an instance is terminated, ECS keeps it registered forever and
+/// refuses to delete the cluster.
 /// </summary>
 internal sealed class SilentInstances(StageContext context)
 {
-    /// <summary>Deregisters the slots' instances that EC2 no longer has.</summary>
-    /// <returns>Their names, for people.</returns>
+    /// <summary>Deregisters the slots' container instances that no longer exist in EC2.</summary>
+    /// <returns>A description of each deregistered instance, for use in messages.</returns>
     public async Task<IReadOnlyList<string>> DeregisterDeadAsync(CancellationToken cancellation)
     {
         var silent = await FindAsync(cancellation);
@@ -33,18 +33,22 @@ internal sealed class SilentInstances(StageContext context)
 
         foreach (var instance in dead) await DeregisterAsync(instance, cancellation);
         return dead.ConvertAll(
-            instance => $"the dead instance {instance.Ec2InstanceId} of {EcsClusterReader.SlotOf(instance)}");
+            instance => $"the terminated instance {instance.Ec2InstanceId} of {EcsClusterReader.SlotOf(instance)}");
     }
 
     /// <summary>
-    /// Deregisters every silent instance before the cluster is destroyed. Those that still run are about to end too.
+    /// Deregisters every disconnected instance before the cluster is destroyed. This includes running instances, because they are about to
+    /// be terminated.
     /// </summary>
     public async Task DeregisterAllAsync(CancellationToken cancellation)
     {
         foreach (var instance in await FindAsync(cancellation)) await DeregisterAsync(instance, cancellation);
     }
 
-    /// <summary>Returns a port that deregisters each silent instance that it ends. Only then does ECS give its task up at once.</summary>
+    /// <summary>
+    /// Wraps the port so that it deregisters a disconnected instance after terminating it. Otherwise ECS would not release the instance's
+    /// task immediately.
+    /// </summary>
     public IInstancePort After(IInstancePort port) => new Deregistering(this, port);
 
     private async Task<List<ContainerInstance>> FindAsync(CancellationToken cancellation)
@@ -62,7 +66,7 @@ internal sealed class SilentInstances(StageContext context)
 
     private async Task DeregisterAsync(ContainerInstance instance, CancellationToken cancellation)
     {
-        // Force is needed, because ECS still counts the tasks that ran there as running.
+        // Force is needed, because ECS still counts the instance's tasks as running.
         var request = new DeregisterContainerInstanceRequest
         {
             Cluster = context.Settings.EcsClusterName,
@@ -81,7 +85,7 @@ internal sealed class SilentInstances(StageContext context)
 
         public async ValueTask TerminateAsync(string instanceId, CancellationToken cancellation)
         {
-            // ECS is asked first, because the end disconnects every agent.
+            // Find the disconnected instances first, because termination also disconnects a healthy agent.
             var registered = await silent.FindAsync(cancellation);
             await port.TerminateAsync(instanceId, cancellation);
             foreach (var instance in registered.Where(each => each.Ec2InstanceId == instanceId))

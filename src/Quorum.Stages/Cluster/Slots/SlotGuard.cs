@@ -15,13 +15,11 @@ public sealed class SlotGuard(StageContext context)
     /// <summary>Slots that the checked plan removes and does not replace.</summary>
     private IReadOnlyList<string> _removed = [];
 
-    /// <summary>Slots of a running cluster whose volumes the checked plan takes away.</summary>
+    /// <summary>Slots of a running cluster that lose their volumes under the checked plan.</summary>
     public IReadOnlyList<string> Gone { get; private set; } = [];
 
-    /// <summary>Checks the plan. It only reads, and it reads nothing when the plan leaves the volumes alone.</summary>
-    /// <exception cref="StageException">
-    /// The plan would shrink a volume, lose a shard or cost the masters their quorum.
-    /// </exception>
+    /// <summary>Checks the plan without changing anything. Skips the check if the plan changes no volume.</summary>
+    /// <exception cref="StageException">The plan would shrink a volume, lose a shard or leave the masters without a quorum.</exception>
     public async Task RequireAsync(IReadOnlyCollection<PlannedStep> plan, CancellationToken cancellation)
     {
         if (!DriftGuard.ChangesVolumes(plan)) return;
@@ -57,8 +55,8 @@ public sealed class SlotGuard(StageContext context)
         catch (Exception e) when (e is Rollout.TransientPortException or Rollout.RefusedPortException)
         {
             throw new StageException(
-                $"{string.Join(", ", _removed)} were removed, but not their ECS services: {e.Message}",
-                $"delete these services of {context.Settings.EcsClusterName} in the ECS console, then {Advice.Again}",
+                $"Quorum removed the slots {string.Join(", ", _removed)}, but could not delete their ECS services: {e.Message}",
+                $"delete these services from cluster {context.Settings.EcsClusterName} in the ECS console, then {Advice.Again}",
                 e);
         }
     }
@@ -75,7 +73,7 @@ public sealed class SlotGuard(StageContext context)
             $"ecs:DeleteService {slot}", () => context.Aws.Ecs.DeleteServiceAsync(request, cancellation), cancellation);
     }
 
-    /// <summary>Lifts a person's exclusion of slots that are gone, which would halt the next roll.</summary>
+    /// <summary>Clears manual allocation exclusions of removed slots, because such an exclusion would halt the next roll.</summary>
     public static async Task LiftExclusionAsync(
         ProvisionedCluster cluster, IReadOnlyList<string> gone, CancellationToken cancellation)
     {
@@ -97,7 +95,7 @@ public sealed class SlotGuard(StageContext context)
             var voting = await client.CoordinationAsync(cancellation);
             var copies = await client.ShardsAsync(cancellation);
 
-            // The nodes are read last, so that one that left after the shards were read counts as absent.
+            // Read the nodes last, so that a node that leaves while the shards are being read counts as absent.
             var nodes = await client.NodesAsync(cancellation);
             return (nodes, voting, copies);
         }

@@ -7,7 +7,7 @@ using Quorum.Running;
 
 namespace Quorum.Cluster.Slots;
 
-/// <summary>Stops and starts slots together. It asks only ECS, and no rule of a roll.</summary>
+/// <summary>Stops and starts several slots at once through ECS, without checking the safety rules of a roll.</summary>
 internal sealed class SlotPower(CommandRun run, ProvisionedCluster cluster)
 {
     private const string Rights = "ecs:UpdateService, ecs:Describe*";
@@ -18,7 +18,7 @@ internal sealed class SlotPower(CommandRun run, ProvisionedCluster cluster)
         return cluster.PresentGoal.All.Where(slot => ecs.Slots[slot] is { Exists: true, Desired: 0 });
     }
 
-    /// <summary>Returns before the tasks have ended.</summary>
+    /// <summary>Requests that ECS stop the slots. Does not wait for their tasks to stop.</summary>
     public async Task StopAsync(SlotSet slots)
     {
         if (slots.IsEmpty) return;
@@ -32,8 +32,8 @@ internal sealed class SlotPower(CommandRun run, ProvisionedCluster cluster)
         });
     }
 
-    /// <summary>Returns when the tasks are healthy.</summary>
-    /// <param name="revisions">By the slot's name. Null keeps the revisions that the services have.</param>
+    /// <summary>Starts the slots and waits until their tasks are healthy.</summary>
+    /// <param name="revisions">The task definition revision for each slot name, or null to keep the current revisions.</param>
     public async Task StartAsync(SlotSet slots, IReadOnlyDictionary<string, string>? revisions = null)
     {
         if (slots.IsEmpty) return;
@@ -55,12 +55,15 @@ internal sealed class SlotPower(CommandRun run, ProvisionedCluster cluster)
         });
     }
 
-    /// <summary>ECS would start a task beside one that is still closing the same data.</summary>
-    /// <returns>The slots whose task has not ended in time.</returns>
+    /// <summary>
+    /// Waits for the slots' previous tasks to stop. Otherwise ECS would start a new task while the old task still has the data directory
+    /// open.
+    /// </summary>
+    /// <returns>The slots whose task did not stop in time.</returns>
     private async Task<SlotSet> AwaitFormerTasksAsync(SlotSet slots)
     {
         var policy = RollPolicies.For(run.Settings);
-        var what = $"the former tasks of {cluster.PresentGoal.Names(slots)} to end";
+        var what = $"the previous tasks of {cluster.PresentGoal.Names(slots)} to stop";
         var wait = new Wait(what, policy.StopTimeout + policy.StopGrace, policy.Poll.Longest, run.Context.Clock);
 
         var stuck = slots;
@@ -79,7 +82,7 @@ internal sealed class SlotPower(CommandRun run, ProvisionedCluster cluster)
     {
         var goal = cluster.PresentGoal;
         var done = started.IsEmpty ? "Nothing was started" : $"Only {goal.Names(started)} could be started";
-        return new($"{done}: a former task of {goal.Names(stuck)} did not end in time.", $"{Advice.Status} says why");
+        return new($"{done}: a previous task of {goal.Names(stuck)} did not stop in time.", $"to see why, run {Advice.Status}");
     }
 
     private async Task AwaitHealthAsync(SlotSet slots)
@@ -95,14 +98,14 @@ internal sealed class SlotPower(CommandRun run, ProvisionedCluster cluster)
             missing = slots.Where(slot => !IsUp(ecs.Slots[slot]));
             if (missing.IsEmpty) return;
 
-            // An early read may still show the failures from before the start.
+            // ECS is eventually consistent, so an early poll may still show failures from before this start.
             var isCurrent = waited >= policy.StaleReadWindow;
             if (isCurrent && missing.All(slot => HasFailed(ecs.Slots[slot], policy))) break;
         }
 
         throw new StageException(
             $"ECS was asked to start {goal.Names(slots)}, but {goal.Names(missing)} did not become healthy.",
-            $"{Advice.Status} says why");
+            $"to see why, run {Advice.Status}");
     }
 
     private static bool IsUp(SlotService service) =>

@@ -7,16 +7,14 @@ using Quorum.Rollout;
 namespace Quorum.Cluster.Slots;
 
 internal sealed class NoInstanceException(string cluster)
-    : StageException($"No slot of {cluster} has an instance.", $"wait for them to start, then {Advice.Status}");
+    : StageException($"No slot of cluster {cluster} has an instance.", $"wait for the instances to start, then run {Advice.Status}");
 
 /// <summary>
-/// Adds AWS's own reason to what a run says about slots that have no instance. What cannot be read is left out.
+/// Adds Auto Scaling's explanation to messages about slots that have no instance. An explanation that cannot be read is omitted.
 /// </summary>
 internal sealed class SlotsWithoutInstance(StageContext context, InfraOutputs infra)
 {
-    /// <summary>
-    /// Warns about failed launches only. Right after a group was created, its instance is usually still on its way.
-    /// </summary>
+    /// <summary>Warns only about failed launches, because the instance of a new Auto Scaling group is usually still starting.</summary>
     public async Task<StageOutcome> WarnAsync(StageOutcome outcome, CancellationToken cancellation)
     {
         var missing = await FindAsync(cancellation);

@@ -8,8 +8,9 @@ using static Quorum.Clients.Aws.TaggedInstances;
 
 namespace Quorum.Cluster.Slots;
 
-/// <summary>A slot that has a Spot instance, or whose group is about to replace its instance with one.</summary>
-/// <param name="Instances">The oldest is first, and has the volume. There are two while Auto Scaling replaces one.</param>
+/// <summary>A slot that runs on a Spot instance, or whose Auto Scaling group is about to launch a Spot instance.</summary>
+/// <param name="Instances">The slot's instances, oldest first. The oldest has the volume. A slot has two instances during a
+/// replacement.</param>
 internal sealed record SpotSlot(SlotGroup Group, IReadOnlyList<Instance> Instances)
 {
     public string Name => Group.Slot;
@@ -19,14 +20,14 @@ internal sealed record SpotSlot(SlotGroup Group, IReadOnlyList<Instance> Instanc
 }
 
 /// <summary>
-/// Finds the slots on Spot, and moves a stopped one to On-Demand. Auto Scaling replaces the instance of a group whose purchase
-/// option changes, so the group is switched only when its instance is to be terminated anyway.
+/// Finds the slots that use Spot instances, and moves a stopped slot to On-Demand. Changing a group's purchase option makes Auto Scaling
+/// replace its instance, so a group is switched only when its instance is about to be terminated anyway.
 /// </summary>
 internal sealed class SpotSlots(AwsClients aws, Goal present)
 {
-    public static Remedy NextStep => $"{Advice.Deploy} moves them to On-Demand instances in a roll";
+    public static Remedy NextStep => $"to move these slots to On-Demand instances in a roll, run {Advice.Deploy}";
 
-    public static string Warning(IEnumerable<string> slots) => $"AWS can take away the Spot instances of {Words.List(slots)} at any time";
+    public static string Warning(IEnumerable<string> slots) => $"AWS can reclaim the Spot instances of {Words.List(slots)} at any time";
 
     public async Task<List<SpotSlot>> FindAsync(CancellationToken cancellation)
     {
@@ -71,7 +72,7 @@ internal sealed class SpotSlots(AwsClients aws, Goal present)
             var slot = slots.Find(each => each.Instances.Any(instance => instance.InstanceId == instanceId));
             if (slot is { Group.LaunchesSpot: true }) await spot.SwitchAsync(slot.Group, cancellation);
 
-            // A Spot instance that Auto Scaling has already launched as the successor must not get the slot either.
+            // Also terminate any Spot instance that Auto Scaling has already launched as a replacement.
             foreach (var id in (slot?.SpotInstances ?? []).Union([instanceId])) await port.TerminateAsync(id, cancellation);
         }
     }

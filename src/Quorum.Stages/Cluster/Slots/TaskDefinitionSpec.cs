@@ -257,7 +257,7 @@ public sealed class TaskDefinitionSpec(QuorumSettings settings, InfraOutputs inf
     public static int MemoryMiB(string instanceType) => InstanceTypes.Find(instanceType) is { } shape
         ? shape.MemoryMiB * MemoryNumerator / MemoryDenominator
         : throw new StageException(
-            $"The memory of instance type {instanceType} is not known.", $"use {InstanceTypes.Instead(instanceType)}");
+            $"Quorum does not know how much memory instance type {instanceType} has.", $"use {InstanceTypes.Instead(instanceType)}");
 
     /// <summary>The type with the least memory.</summary>
     public static string Smallest(IEnumerable<string> instanceTypes) => instanceTypes.MinBy(MemoryMiB)!;

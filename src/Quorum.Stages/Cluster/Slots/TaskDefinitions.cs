@@ -9,7 +9,7 @@ using Quorum.Secrets;
 
 namespace Quorum.Roll;
 
-/// <summary>Finds the revision with the wanted content, and registers a new one only when there is none.</summary>
+/// <summary>Finds a task definition revision with the desired content, and registers a new revision only if none matches.</summary>
 public sealed class TaskDefinitions(IAmazonECS ecs, EcsClusterReader cluster)
 {
     /// <param name="current">The revision that the service has now; null when there is none.</param>
@@ -17,7 +17,7 @@ public sealed class TaskDefinitions(IAmazonECS ecs, EcsClusterReader cluster)
     public async Task<string?> FindAsync(RegisterTaskDefinitionRequest wanted, string? current, CancellationToken cancellation)
     {
         var content = TaskDefinitionContent.Of(wanted);
-        // The service's own first: after a rollback the newest revision of the family is the bad one.
+        // Check the service's current revision first: after a rollback, the family's newest revision is the one that failed.
         foreach (var candidate in new[] { current, wanted.Family }.OfType<string>())
         {
             var found = await cluster.FreshDefinitionAsync(candidate, cancellation);
@@ -35,13 +35,15 @@ public sealed class TaskDefinitions(IAmazonECS ecs, EcsClusterReader cluster)
         }
         catch (TransientPortException)
         {
-            // Each call makes a revision, and perhaps only the answer was lost.
+            // The call may have succeeded although its response was lost. Check first, because a retry would create a second revision.
             return await FindAsync(wanted, null, cancellation) ?? await SendAsync(wanted, cancellation);
         }
     }
 
-    /// <summary>Returns the ARN of an active revision with this content. ECS gives no service one that was deregistered.</summary>
-    /// <param name="register">False writes nothing, and returns a placeholder for a revision that is still to be made.</param>
+    /// <summary>
+    /// Returns the ARN of an active revision with this content. ECS does not let a service switch to a deregistered revision.
+    /// </summary>
+    /// <param name="register">If false, a missing revision is not registered, and a placeholder is returned instead.</param>
     internal async Task<string> EnsureAsync(
         TaskDefinition wanted, string clusterName, string slot, bool register, CancellationToken cancellation)
     {
@@ -50,24 +52,24 @@ public sealed class TaskDefinitions(IAmazonECS ecs, EcsClusterReader cluster)
         return found ?? (register ? await RegisterAsync(copy, cancellation) : $"{wanted.Family}:(new revision)");
     }
 
-    /// <summary>Returns a revision that names these certificates, and is like the given one in all else.</summary>
+    /// <summary>Returns a revision that equals the given revision except that it refers to these certificates.</summary>
     internal async Task<string> WithCertificatesAsync(
         string revision, TaskSecrets secrets, string slot, string? renewal, CancellationToken cancellation)
     {
         var present = await cluster.FreshDefinitionAsync(revision, cancellation)
-            ?? throw new StageException($"{revision} does not exist any more", Advice.Status);
+            ?? throw new StageException($"The task definition revision {revision} does not exist any more", Advice.Status);
         var renewed = new Revision(present).WithCertificates(secrets, slot);
         if (renewal is not null) renewed = renewed.WithLabel(TaskDefinitionSpec.RenewalLabel, renewal);
         return await EnsureAsync(renewed.Definition, secrets.Infra.ClusterName, slot, register: true, cancellation);
     }
 
-    /// <summary>Returns a copy of the revision that has the label of this restart.</summary>
-    /// <param name="register">False writes nothing, and returns a placeholder for a copy that is still to be made.</param>
+    /// <summary>Returns a copy of the revision, labelled with the id of this restart.</summary>
+    /// <param name="register">If false, a missing copy is not registered, and a placeholder is returned instead.</param>
     internal async Task<string> ForRestartAsync(
         string revision, string clusterName, string slot, string restart, bool register, CancellationToken cancellation)
     {
         var present = await cluster.FreshDefinitionAsync(revision, cancellation)
-            ?? throw new StageException($"{revision} does not exist any more", Advice.Status);
+            ?? throw new StageException($"The task definition revision {revision} does not exist any more", Advice.Status);
         if (TaskDefinitionContent.RestartOf(present) == restart) return revision;
 
         var newest = await cluster.FreshDefinitionAsync(present.Family, cancellation);
@@ -79,7 +81,7 @@ public sealed class TaskDefinitions(IAmazonECS ecs, EcsClusterReader cluster)
         return await SendAsync(CopyOf(labelled.Definition, clusterName, slot), cancellation);
     }
 
-    /// <summary>All that <see cref="TaskDefinitionSpec"/> sets.</summary>
+    /// <summary>Copies every property that <see cref="TaskDefinitionSpec"/> sets into a new request.</summary>
     private static RegisterTaskDefinitionRequest CopyOf(TaskDefinition revision, string clusterName, string slot) => new()
     {
         Family = revision.Family,

@@ -6,18 +6,17 @@ using Quorum.Foundation;
 
 namespace Quorum.Declarations.Checks;
 
-/// <summary>Refuses each field of an object that is unknown, has the wrong shape or is missing.</summary>
+/// <summary>Checks a JSON object for fields that are unknown, have the wrong type or are missing.</summary>
 internal sealed partial class FieldCheck(SourceFile file, Version version)
 {
-    /// <param name="fields">
-    /// The names, with spaces between them. A name is followed by {} for an object, [] for a list, or a colon and the
-    /// name of a <see cref="Shape"/>. Then come ! if it is required, and @9 if only versions from 9 have it.
-    /// </param>
-    /// <returns>Whether nothing was refused.</returns>
+    /// <param name="fields">The allowed field names, separated by spaces. A name can have a type suffix: {} for an object, [] for a list,
+    /// or a colon and the name of a <see cref="Shape"/>. After that, ! marks a required field, and @9 a field that needs version 9 or
+    /// later.</param>
+    /// <returns>True if the object is valid.</returns>
     public bool Check(JsonNode? node, string what, string fields)
     {
         var known = Parse(fields).Where(field => field.FirstMajor <= version.Major).ToDictionary(field => field.Name);
-        Remedy takes = known.Count == 0 ? "write {}" : $"it takes {Words.List(known.Keys)}";
+        Remedy takes = known.Count == 0 ? "write {}" : $"the allowed fields are {Words.List(known.Keys)}";
         if (node is not JsonObject map)
         {
             file.Refuse(node, $"{what} is not an object", takes);
@@ -30,7 +29,7 @@ internal sealed partial class FieldCheck(SourceFile file, Version version)
             var field = known.GetValueOrDefault(name);
             if (field is null && MayBeNew(name, known.Keys))
             {
-                file.Warn(value ?? map, $"Quorum does not know {name} in {what}", "check its spelling");
+                file.Warn(value ?? map, $"Quorum does not know the field {name} in {what}", "check its spelling");
                 continue;
             }
 
@@ -52,11 +51,11 @@ internal sealed partial class FieldCheck(SourceFile file, Version version)
         return isValid;
     }
 
-    // A null that does not fit the shape has been refused already.
+    // A null value that the field does not allow was already reported as a wrong type.
     private static bool IsMissing(Field field, JsonObject map) =>
         !map.ContainsKey(field.Name) || (map[field.Name] is null && field.Shape.Fits(null));
 
-    /// <summary>Whether a version that is newer than all that Quorum knows may have added the field.</summary>
+    /// <summary>Returns whether an unknown field may have been added by an Elasticsearch version that is newer than Quorum knows.</summary>
     private bool MayBeNew(string name, IEnumerable<string> known)
     {
         var newest = ChangeableSettings.Newest;

@@ -34,7 +34,7 @@ internal sealed class LifecycleActionReview(SourceFile file, FieldCheck fields)
 
     public void Check(string action, JsonObject options)
     {
-        // A priority of null takes an index's priority away.
+        // A priority of null is valid: it removes the index's priority.
         var removesPriority = action == "set_priority" && options.Count == 1 && options.ContainsKey("priority")
             && options["priority"] is null;
         if (removesPriority || !Options.TryGetValue(action, out var known)) return;
@@ -57,34 +57,34 @@ internal sealed class LifecycleActionReview(SourceFile file, FieldCheck fields)
     {
         var attributes = Filters.SelectMany(filter => options[filter] as JsonObject ?? []);
         var unfit = attributes.FirstOrDefault(attribute => attribute.Value is not JsonValue).Key;
-        if (unfit is not null) return new($"the attribute {unfit} has no text", "write its values as \"a,b\"");
+        if (unfit is not null) return new($"the attribute {unfit} is not a string", "write its values as \"a,b\"");
 
         var hasNumber = options.ContainsKey("number_of_replicas") || options.ContainsKey("total_shards_per_node");
         if (hasNumber || HasFilters(options)) return null;
 
-        return new("the action allocate says nothing", "delete it, or add number_of_replicas or an attribute");
+        return new("the action allocate has no settings", "delete it, or add number_of_replicas or an attribute");
     }
 
     private static Problem? OfChoice(JsonObject options, string name, params string[] choices)
     {
         if (options[name] is null || choices.Contains($"{options[name]}")) return null;
 
-        return new($"{options[name]} is no {name}", $"write {string.Join(" or ", choices)}, or delete it");
+        return new($"{options[name]} is not a valid {name}", $"write {string.Join(" or ", choices)}, or delete it");
     }
 
     private static Problem? OfRollover(JsonObject options)
     {
         if (options.Any(option => option.Key.StartsWith("max_", StringComparison.Ordinal))) return null;
 
-        return new("the action rollover has no upper limit", "add one such as max_age or max_primary_shard_size");
+        return new("the action rollover has no upper limit", "add a condition such as max_age or max_primary_shard_size");
     }
 
     private static Problem? OfSearchableSnapshot(JsonObject options)
     {
         if (EsValue.Milliseconds($"{options["replicate_for"]}") <= 0)
-            return new("replicate_for is not above 0", "delete it, or write a time span such as 7d");
+            return new("replicate_for must be greater than 0", "delete it, or write a time span such as 7d");
         if ($"{options["force_merge_index"]}" == "false" && options.ContainsKey("force_merge_on_clone"))
-            return new("force_merge_on_clone does not go with force_merge_index: false", "delete one of them");
+            return new("force_merge_on_clone cannot be combined with force_merge_index: false", "delete one of them");
 
         return null;
     }
@@ -93,9 +93,9 @@ internal sealed class LifecycleActionReview(SourceFile file, FieldCheck fields)
     {
         var size = options["max_primary_shard_size"];
         if (options.ContainsKey("number_of_shards") == size is not null)
-            return new("the action shrink needs either number_of_shards or max_primary_shard_size", "write one");
+            return new("the action shrink needs either number_of_shards or max_primary_shard_size", "set exactly one of them");
         if (EsValue.Bytes($"{size}") <= 0)
-            return new("max_primary_shard_size is not above 0", "write one such as 50gb");
+            return new("max_primary_shard_size must be greater than 0", "write a size such as 50gb");
 
         return null;
     }

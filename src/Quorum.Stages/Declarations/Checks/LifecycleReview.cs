@@ -3,12 +3,12 @@ using Quorum.Declarations.Known;
 
 namespace Quorum.Declarations.Checks;
 
-/// <summary>Checks a lifecycle policy as Elasticsearch does. No API can try one without storing it.</summary>
+/// <summary>Validates a lifecycle policy by Elasticsearch's rules, because no API validates a policy without storing it.</summary>
 internal sealed class LifecycleReview(SourceFile file, FieldCheck fields)
 {
     private const string Mount = "searchable_snapshot";
 
-    /// <summary>The phases in the order in which an index passes them, each with its actions.</summary>
+    /// <summary>The lifecycle phases in order, each with the actions that it allows.</summary>
     private static readonly (string Name, string Actions)[] Phases =
     [
         ("hot", "set_priority{} unfollow{} rollover{} readonly{} downsample{}@8 shrink{} forcemerge{} " + Mount + "{}"),
@@ -63,8 +63,8 @@ internal sealed class LifecycleReview(SourceFile file, FieldCheck fields)
         {
             foreach (var action in NeedRollover.Where(phase.Has))
             {
-                var problem = $"{action} needs a rollover in the phase hot";
-                file.Refuse(phase.Actions[action], problem, "add one, or move the action to a later phase");
+                var problem = $"{action} is allowed in the hot phase only together with a rollover";
+                file.Refuse(phase.Actions[action], problem, "add a rollover, or move the action to a later phase");
             }
         }
 
@@ -75,7 +75,10 @@ internal sealed class LifecycleReview(SourceFile file, FieldCheck fields)
         file.Refuse(phase.Actions["migrate"], both, "delete one of them");
     }
 
-    /// <summary>A phase with the age 0 simply follows the one before it.</summary>
+    /// <summary>
+    /// Checks that min_age does not decrease from phase to phase. A phase with min_age 0 is exempt: it starts right after the previous
+    /// phase.
+    /// </summary>
     private void CheckAges(List<Phase> phases)
     {
         var timed = phases.FindAll(phase => phase.Milliseconds > 0);
@@ -86,7 +89,7 @@ internal sealed class LifecycleReview(SourceFile file, FieldCheck fields)
             file.Refuse(
                 later.Age,
                 $"the phase {later.Name} would begin at {later.Age}, before the phase {earlier.Name} at {earlier.Age}",
-                "raise its min_age: every age counts from the rollover or the index's creation");
+                "raise the later phase's min_age: every age counts from the rollover or the index's creation");
         }
     }
 
@@ -99,8 +102,8 @@ internal sealed class LifecycleReview(SourceFile file, FieldCheck fields)
         {
             foreach (var action in NotOnMounted.Where(phase.Has))
             {
-                var problem = $"{action} cannot change the searchable snapshot of the phase {first.Name}";
-                file.Refuse(phase.Actions[action], problem, "delete it, or move it to an earlier phase");
+                var problem = $"{action} cannot run after the {first.Name} phase has turned the index into a searchable snapshot";
+                file.Refuse(phase.Actions[action], problem, "delete the action, or move it to an earlier phase");
             }
 
             if (phase.Has(Mount) && phase.Repository != first.Repository)
@@ -119,8 +122,8 @@ internal sealed class LifecycleReview(SourceFile file, FieldCheck fields)
             var times = EsValue.Milliseconds($"{later}") / EsValue.Milliseconds($"{earlier}");
             if (times > 1 && double.IsInteger(times.Value)) continue;
 
-            var problem = $"the interval {later} is no multiple of the earlier interval {earlier}";
-            file.Refuse(later, problem, "make it at least twice as long, in d, h, m or s");
+            var problem = $"the downsampling interval {later} is not a larger multiple of the earlier interval {earlier}";
+            file.Refuse(later, problem, "use a multiple that is at least twice as long, in d, h, m or s");
         }
     }
 

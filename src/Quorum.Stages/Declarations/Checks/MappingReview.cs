@@ -4,8 +4,8 @@ using Quorum.Input.Settings;
 namespace Quorum.Declarations.Checks;
 
 /// <summary>
-/// Finds slips in a mapping without a cluster. Plugins add types and parameters, so only a near miss of a common one is
-/// refused. A running cluster judges the rest.
+/// Finds typos in a mapping without a cluster. Plugins can add types and parameters, so an unknown name is refused only if it is one
+/// character away from a common name. A running cluster validates the rest.
 /// </summary>
 internal sealed class MappingReview(SourceFile file)
 {
@@ -41,12 +41,12 @@ internal sealed class MappingReview(SourceFile file)
     private void CheckType(JsonNode type)
     {
         var meant = $"{type}" == "string" ? "text or keyword" : Meant(CommonTypes, $"{type}");
-        if (meant is not null) file.Refuse(type, $"{type} is no field type", $"did you mean {meant}?");
+        if (meant is not null) file.Refuse(type, $"{type} is not a field type", $"did you mean {meant}?");
     }
 
     private void CheckParameter(string name, JsonNode at)
     {
         var meant = Meant(CommonParameters, name);
-        if (meant is not null) file.Refuse(at, $"{name} is no parameter of a field", $"did you mean {meant}?");
+        if (meant is not null) file.Refuse(at, $"{name} is not a mapping parameter", $"did you mean {meant}?");
     }
 }

@@ -3,16 +3,20 @@ using Quorum.Foundation;
 
 namespace Quorum.Declarations.Checks;
 
-/// <summary>Holds the privileges of a declared role against those of its version.</summary>
+/// <summary>Checks that a declared role uses only privileges that exist in the Elasticsearch version.</summary>
 internal static class PrivilegeCheck
 {
-    /// <summary>Templates belong to the cluster, although their actions are named like those of indices.</summary>
+    /// <summary>
+    /// The prefixes of cluster actions. Template actions are cluster actions, although their names begin with "indices:".
+    /// </summary>
     private static readonly string[] ClusterActions =
         ["cluster:", "indices:admin/template/", "indices:admin/index_template/"];
 
     private static readonly string[] IndexActions = ["indices:"];
 
-    /// <summary>A problem is not certain if the version is newer than its list, and may have the privilege.</summary>
+    /// <summary>
+    /// Returns a problem for each unknown privilege. The problem is uncertain if Elasticsearch is newer than Quorum's list of privileges.
+    /// </summary>
     public static IEnumerable<(Problem Problem, bool IsCertain)> Problems(Definition role)
     {
         var version = role.Version ?? ChangeableSettings.Newest;
@@ -34,11 +38,11 @@ internal static class PrivilegeCheck
             if (isAction || names.Has(name)) return null;
 
             var meant = names.Meant(name);
-            if (meant is not null) return (new($"{given} is no {what}", $"did you mean {meant}?"), true);
+            if (meant is not null) return (new($"{given} is not a known {what}", $"did you mean {meant}?"), true);
 
             var list = Advice.To("Curl", "/_security/privilege/_builtin").With("--curl-as", "elastic");
-            var problem = $"{given} is no {what} of Elasticsearch {(isListed ? version : known.List.Version)}";
-            return (new(problem, $"check its spelling: {list} lists those of the cluster"), isListed);
+            var problem = $"{given} is not a known {what} in Elasticsearch {(isListed ? version : known.List.Version)}";
+            return (new(problem, $"check its spelling; to list the valid privileges, run {list}"), isListed);
         }
     }
 }

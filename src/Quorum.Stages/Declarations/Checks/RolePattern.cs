@@ -3,7 +3,7 @@ using Quorum.Foundation;
 
 namespace Quorum.Declarations.Checks;
 
-/// <summary>An index pattern in a role. It follows other rules than a pattern in a search.</summary>
+/// <summary>Validates an index pattern in a role. The rules differ from those for index patterns in a search.</summary>
 internal static partial class RolePattern
 {
     public static bool IsRegex(string pattern) => pattern.StartsWith('/');
@@ -11,23 +11,21 @@ internal static partial class RolePattern
     public static Problem? ProblemWith(string pattern)
     {
         if (IsRegex(pattern))
-            return IsWellFormed(pattern) ? null : new($"{pattern} is no regular expression", "write one such as /a.*/");
+            return IsWellFormed(pattern) ? null : new($"{pattern} is not a valid regular expression", "write a pattern such as /a.*/");
 
-        // Elasticsearch takes such a role, and then grants the indices that people meant to hide.
+        // Elasticsearch accepts a pattern with a leading minus, but still grants access to the indices that it was meant to exclude.
         if (pattern.StartsWith('-'))
             return new(
-                $"{pattern} excludes nothing: in a role, a minus is only a letter",
+                $"{pattern} excludes nothing: in a role, a minus sign is an ordinary character",
                 $"list the wanted indices, or write one pattern such as {Without(pattern[1..])}");
 
-        if (pattern.Contains(',')) return new($"{pattern} has a comma", "give each pattern its own place in the list");
+        if (pattern.Contains(',')) return new($"{pattern} has a comma", "write each pattern as a separate list item");
 
         var hasSelector = pattern.Contains("::", StringComparison.Ordinal);
-        return hasSelector ? new($"{pattern} has ::", "name only the index") : null;
+        return hasSelector ? new($"{pattern} contains a :: selector, which a role does not allow", "write only the index name") : null;
     }
 
-    /// <summary>
-    /// Returns a regular expression for the indices that begin like the excluded ones, but are not those.
-    /// </summary>
+    /// <summary>Returns a regular expression that matches all indices with the same prefix, except the excluded indices.</summary>
     private static string Without(string excluded)
     {
         var family = excluded[..(excluded.IndexOf('-') + 1)];
@@ -45,7 +43,7 @@ internal static partial class RolePattern
         return !structure.Contains('[') && structure.Count('(') == structure.Count(')');
     }
 
-    /// <summary>Matches an escaped character, a quoted text or a class of characters.</summary>
+    /// <summary>Matches an escaped character, a quoted string or a character class.</summary>
     [GeneratedRegex("""\\.|"[^"]*"|\[(\\.|[^\]\\])+\]""")]
     private static partial Regex Literal();
 }

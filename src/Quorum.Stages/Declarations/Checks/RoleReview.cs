@@ -17,8 +17,8 @@ internal sealed partial class RoleReview(SourceFile file, FieldCheck fields)
     private static readonly string[] RemotePrivileges = ["monitor_enrich", "monitor_stats"];
 
     /// <summary>
-    /// Rewrites what has one clear meaning, but is refused by Elasticsearch: a single name in the place of a list, and
-    /// a privilege that is given twice. A role that Elasticsearch takes stays as it is, so its receipt still fits.
+    /// Fixes two unambiguous mistakes that Elasticsearch would reject: a single name instead of a list, and a duplicate privilege. A valid
+    /// role is left unchanged, so that its hash still matches its receipt.
     /// </summary>
     public static void Mend(JsonObject role)
     {
@@ -37,7 +37,7 @@ internal sealed partial class RoleReview(SourceFile file, FieldCheck fields)
         }
     }
 
-    /// <summary>Returns the entries for the indices of this cluster and of remote ones.</summary>
+    /// <summary>Returns the role's entries for local and remote indices.</summary>
     public static IEnumerable<JsonNode?> IndexRights(JsonNode role) =>
         Entries(role, "indices").Concat(Entries(role, "remote_indices"));
 
@@ -99,12 +99,12 @@ internal sealed partial class RoleReview(SourceFile file, FieldCheck fields)
 
         var name = entry!["application"];
         if (!ApplicationName().IsMatch($"{name}"))
-            file.Refuse(name, $"{name} cannot be an application's name", "write one such as kibana-.kibana");
+            file.Refuse(name, $"{name} is not a valid application name", "write a name such as kibana-.kibana");
 
         var privileges = entry["privileges"];
         var unprintable = JsonTree.Texts(privileges).Where(each => each.Any(letter => letter is <= ' ' or > '~'));
         foreach (var privilege in unprintable)
-            file.Refuse(privileges, $"{privilege} cannot be a privilege's name", "use ASCII without spaces");
+            file.Refuse(privileges, $"{privilege} is not a valid privilege name", "use ASCII without spaces");
     }
 
     private void CheckRemoteCluster(JsonNode? entry)
@@ -114,21 +114,21 @@ internal sealed partial class RoleReview(SourceFile file, FieldCheck fields)
 
         var privileges = entry!["privileges"];
         foreach (var name in JsonTree.Texts(privileges).Except(RemotePrivileges, StringComparer.OrdinalIgnoreCase))
-            file.Refuse(privileges, $"{name} is no remote privilege", $"write {string.Join(" or ", RemotePrivileges)}");
+            file.Refuse(privileges, $"{name} is not a remote cluster privilege", $"write {string.Join(" or ", RemotePrivileges)}");
     }
 
-    /// <summary>Refuses a field that is neither a text nor a list with at least one.</summary>
+    /// <summary>Refuses a field that is neither a string nor a non-empty list of strings.</summary>
     private bool HasTexts(JsonNode entry, string name)
     {
         var value = entry[name];
         if (Shape.IsText(value) || (value is JsonArray { Count: > 0 } list && list.All(Shape.IsText))) return true;
 
-        file.Refuse(value, $"{name} is empty, or has something other than text", "write at least one name, in quotes");
+        file.Refuse(value, $"{name} is empty, or contains a value that is not a string", "write at least one name, in quotes");
         return false;
     }
 
     /// <summary>
-    /// Matches three or more letters and digits with an optional suffix, or the beginning of that and a star.
+    /// Matches a valid application name (three or more letters and digits, with an optional suffix), or a prefix of a name followed by *.
     /// </summary>
     [GeneratedRegex("""\A(\*|[a-z][A-Za-z0-9]*\*|[a-z][A-Za-z0-9]{2,}([_-][^\s\\/*?"<>|,]*\*?)?)\z""")]
     private static partial Regex ApplicationName();

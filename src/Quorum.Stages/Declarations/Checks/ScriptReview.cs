@@ -5,17 +5,17 @@ using Quorum.Declarations.Known;
 
 namespace Quorum.Declarations.Checks;
 
-/// <summary>Finds what is wrong with a stored script. Its source is compiled only when something runs it.</summary>
+/// <summary>Validates a stored script. Elasticsearch does not compile the source until the script is used.</summary>
 internal sealed class ScriptReview(SourceFile file, FieldCheck fields)
 {
     public const string Fields = "script{}!";
 
-    // Mustache would not recognize its own signs if they were escaped.
+    // Mustache would not recognize its special characters if they were escaped in the JSON.
     private static readonly JsonSerializerOptions Unescaped = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     public void Check(JsonNode script)
     {
-        // Elasticsearch stores a search template as text. The plan can then compare like with like.
+        // Convert a search template to a string, as Elasticsearch stores it, so that the plan can compare the two.
         if (script["source"] is JsonObject template) script["source"] = template.ToJsonString(Unescaped);
         if (!fields.Check(script, "script", "lang:text! source:text! options{} params{}")) return;
 
@@ -23,7 +23,7 @@ internal sealed class ScriptReview(SourceFile file, FieldCheck fields)
         if (script.AsObject().Remove("params"))
             file.Warn(script, "Elasticsearch does not store params", "send them with each request");
         if ($"{script["lang"]}" is not ("painless" or "mustache" or "expression"))
-            file.Warn(script["lang"]!, "only a plugin can bring this language", "write painless, or mustache for a search template");
+            file.Warn(script["lang"]!, "this script language requires a plugin", "write painless, or mustache for a search template");
         if ($"{script["lang"]}" == "mustache") CheckTemplate(script["source"]!);
     }
 

@@ -5,7 +5,7 @@ using Quorum.Foundation;
 
 namespace Quorum.Declarations.Checks;
 
-/// <summary>What Elasticsearch's parsers take as the value of a field.</summary>
+/// <summary>A type of value that Elasticsearch accepts for a field, such as a size or a time span.</summary>
 internal sealed record Shape(string Noun, string Example, Func<JsonNode?, bool> Fits)
 {
     private static readonly Dictionary<string, Shape> ByName = new()
@@ -13,21 +13,21 @@ internal sealed record Shape(string Noun, string Example, Func<JsonNode?, bool> 
         [""] = new("value", "", _ => true),
         ["{}"] = new("an object", "{ … }", value => value is JsonObject),
         ["[]"] = new("a list", "[ … ]", value => value is JsonArray),
-        ["texts"] = new("a list of texts", "[\"a\", \"b\"]", value => value is JsonArray list && list.All(IsText)),
-        ["text"] = new("text", "a name in quotes", value => IsText(value) && $"{value}".Length > 0),
-        ["plain"] = new("text", "text in quotes", value => value is JsonValue),
-        ["flag"] = new("truth value", "true or false", value => value is JsonValue && $"{value}" is "true" or "false"),
-        ["boolean"] = new("truth value", "true or false, without quotes", IsBoolean),
-        ["age"] = new("time span", "one such as 30d", value => value is JsonValue && IsSpan(value)),
-        ["time"] = new("time span", "one such as 30d, in d, h, m or s", value => IsText(value) && IsSpan(value)),
-        ["size"] = new("size", "one such as 50gb", value => IsText(value) && EsValue.Bytes($"{value}") is not null),
-        ["whole"] = new("whole number", "one such as 1000", value => IsWhole(value, long.MinValue, long.MaxValue)),
-        ["count"] = new("whole number from 1", "one such as 1", value => IsWhole(value, 1, int.MaxValue)),
-        ["natural"] = new("whole number from 0", "one such as 1", value => IsWhole(value, 0, int.MaxValue)),
-        ["limit"] = new("whole number from -1", "one such as 2", value => IsWhole(value, -1, int.MaxValue)),
+        ["texts"] = new("a list of strings", "[\"a\", \"b\"]", value => value is JsonArray list && list.All(IsText)),
+        ["text"] = new("string", "a name in quotes", value => IsText(value) && $"{value}".Length > 0),
+        ["plain"] = new("string", "text in quotes", value => value is JsonValue),
+        ["flag"] = new("boolean", "true or false", value => value is JsonValue && $"{value}" is "true" or "false"),
+        ["boolean"] = new("boolean", "true or false, without quotes", IsBoolean),
+        ["age"] = new("time span", "a value such as 30d", value => value is JsonValue && IsSpan(value)),
+        ["time"] = new("time span", "a value such as 30d, in d, h, m or s", value => IsText(value) && IsSpan(value)),
+        ["size"] = new("size", "a value such as 50gb", value => IsText(value) && EsValue.Bytes($"{value}") is not null),
+        ["whole"] = new("whole number", "a value such as 1000", value => IsWhole(value, long.MinValue, long.MaxValue)),
+        ["count"] = new("whole number of at least 1", "a value such as 1", value => IsWhole(value, 1, int.MaxValue)),
+        ["natural"] = new("whole number of at least 0", "a value such as 1", value => IsWhole(value, 0, int.MaxValue)),
+        ["limit"] = new("whole number of at least -1", "a value such as 2", value => IsWhole(value, -1, int.MaxValue)),
     };
 
-    /// <summary>Whether the value is meant to hold others. A message then names the field and not the value.</summary>
+    /// <summary>Whether this type is a list or an object. An error message then shows the field's name instead of its value.</summary>
     private bool HoldsOthers => Noun.StartsWith("a ", StringComparison.Ordinal) || Noun == "an object";
 
     public static Shape Named(string name) => ByName[name];
@@ -38,9 +38,9 @@ internal sealed record Shape(string Noun, string Example, Func<JsonNode?, bool> 
     {
         if (Fits(value)) return null;
         if (HoldsOthers) return new($"{field} is not {Noun}", $"write {Example}");
-        if (value is JsonValue && $"{value}".Length > 0) return new($"{value} is no {Noun}", $"give {field} {Example}");
+        if (value is JsonValue && $"{value}".Length > 0) return new($"{value} is not a {Noun}", $"set {field} to {Example}");
 
-        return new($"{field} has no {Noun}", $"write {Example}");
+        return new($"{field} needs a {Noun}", $"write {Example}");
     }
 
     private static bool IsBoolean(JsonNode? value) =>
@@ -48,7 +48,7 @@ internal sealed record Shape(string Noun, string Example, Func<JsonNode?, bool> 
 
     private static bool IsSpan(JsonNode? value) => EsValue.Milliseconds($"{value}") is not null;
 
-    // Elasticsearch takes a number in quotes, and cuts a fraction off.
+    // Elasticsearch accepts a number in quotes, and truncates decimals.
     private static bool IsWhole(JsonNode? value, long least, long most)
     {
         var number = value is JsonValue ? EsValue.Number($"{value}") : null;

@@ -25,32 +25,32 @@ internal sealed partial class SnapshotPolicyReview(SourceFile file, FieldCheck f
         if (policy["retention"] is { } retention) CheckRetention(retention);
         if (policy["config"]?["metadata"] is { } metadata) CheckMetadata(metadata);
 
-        // Earlier versions ignore the field.
+        // Elasticsearch ignores this field before version 9.
         if (policy[Patience] is { } patience && version.Major >= 9) CheckPatience(patience, $"{policy["schedule"]}");
     }
 
     private static Problem? NameProblem(string name)
     {
-        Remedy example = "write one such as <nightly-{now/d}>";
+        Remedy example = "write a name such as <nightly-{now/d}>";
         var hasBrackets = name.StartsWith('<') && name.EndsWith('>');
         var resolved = hasBrackets ? DateMath().Replace(name[1..^1], SampleDate) : name;
 
         if (hasBrackets && resolved.AsSpan().ContainsAny('{', '}') && !name.Contains('\\'))
-            return new($"the name {name} has a date that Elasticsearch cannot read", example);
+            return new($"the name {name} has date math that Elasticsearch cannot parse", example);
         if (!hasBrackets && name.Contains("{now/", StringComparison.Ordinal))
-            return new($"the name {name} has a date, but no < and > around it", $"write <{name.Trim('<', '>')}>");
+            return new($"the name {name} has date math, but is not enclosed in < and >", $"write <{name.Trim('<', '>')}>");
 
-        // A backslash keeps a brace from beginning a date, and is no part of the name.
+        // A backslash only escapes a brace, and is not part of the snapshot's name.
         if (hasBrackets) resolved = resolved.Replace("\\", "", StringComparison.Ordinal);
 
         var forbidden = resolved.FirstOrDefault(ForbiddenInNames.Contains);
         if (forbidden != default) return new($"a snapshot's name cannot contain '{forbidden}'", example);
-        if (resolved.Any(char.IsUpper)) return new($"the name {name} gives upper-case letters", example);
+        if (resolved.Any(char.IsUpper)) return new($"the name {name} would put upper-case letters in a snapshot's name", example);
         return name.StartsWith('_') ? new("a snapshot's name cannot begin with _", example) : null;
     }
 
     /// <summary>
-    /// Returns a text with the characters that the date will have. Names of months and days have capitals.
+    /// Returns a sample with the kinds of characters that the formatted date will contain. Month and day names contain capitals.
     /// </summary>
     private static string SampleDate(Match date)
     {
@@ -66,9 +66,9 @@ internal sealed partial class SnapshotPolicyReview(SourceFile file, FieldCheck f
         var least = retention["min_count"];
         var most = retention["max_count"];
 
-        // Elasticsearch cuts a fraction off.
+        // Elasticsearch truncates decimals.
         if (Math.Truncate(EsValue.Number($"{least}") ?? 0) > EsValue.Number($"{most}"))
-            file.Refuse(least, $"min_count {least} is above max_count {most}", "lower it, or raise max_count");
+            file.Refuse(least, $"min_count {least} is above max_count {most}", "lower min_count, or raise max_count");
     }
 
     private void CheckMetadata(JsonNode metadata)
@@ -76,7 +76,7 @@ internal sealed partial class SnapshotPolicyReview(SourceFile file, FieldCheck f
         if (metadata is not JsonObject map)
             file.Refuse(metadata, "metadata is not an object", "write { … }");
         else if (map.ContainsKey("policy"))
-            file.Refuse(map, "Elasticsearch itself writes metadata.policy", "delete it");
+            file.Refuse(map, "metadata.policy is reserved for Elasticsearch", "delete it");
         else if (Encoding.UTF8.GetByteCount(map.ToJsonString()) > MaxMetadataBytes)
             file.Refuse(map, $"metadata has more than {MaxMetadataBytes} bytes", "shorten it");
     }

@@ -4,7 +4,7 @@ using Quorum.Elasticsearch;
 
 namespace Quorum.Declarations.Checks;
 
-/// <summary>Finds what is wrong with a synonym set.</summary>
+/// <summary>Validates a synonym set.</summary>
 internal sealed class SynonymsReview(SourceFile file, FieldCheck fields)
 {
     public const string Fields = "synonyms_set[]! count:natural";
@@ -16,17 +16,20 @@ internal sealed class SynonymsReview(SourceFile file, FieldCheck fields)
         var rules = body["synonyms_set"]!.AsArray();
         if (rules.Count > Most) file.Refuse(rules, $"the set has more than {Most} rules", "split it");
 
-        // A pasted GET has only ten rules unless more were asked for, and applying it would delete the others.
+        // A GET response has only ten rules by default. Applying a pasted response would delete the remaining rules.
         if (body.Remove("count", out var count) && EsValue.Number($"{count}") > rules.Count)
-            file.Refuse(body, $"this answer has only {rules.Count} of {count} rules", $"get it with ?size={Most}, or delete count");
+            file.Refuse(
+                body,
+                $"this pasted response has only {rules.Count} of {count} rules",
+                $"request the synonym set again with ?size={Most}, or delete the count field");
 
         var ids = new HashSet<string>();
         foreach (var rule in rules.Where(rule => fields.Check(rule, "a rule", "id:text synonyms:text!")))
         {
             if (!SynonymRules.IsValid($"{rule!["synonyms"]}"))
-                file.Refuse(rule, "the rule has a blank term, or more than one =>", "write one such as tv, television");
+                file.Refuse(rule, "the rule has a blank term, or more than one =>", "write a rule such as tv, television");
             if (rule["id"] is { } id && !ids.Add($"{id}"))
-                file.Refuse(rule, "an earlier rule has this id, and would be lost", "choose another, or give none");
+                file.Refuse(rule, "an earlier rule has this id, and would be overwritten", "choose another id, or omit the id");
         }
     }
 }

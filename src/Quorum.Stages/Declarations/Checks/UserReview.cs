@@ -5,7 +5,7 @@ using Quorum.Secrets;
 
 namespace Quorum.Declarations.Checks;
 
-/// <summary>Checks an entry of <c>users.yml</c>, and makes its account.</summary>
+/// <summary>Validates an entry of <c>users.yml</c>, and converts it to an account.</summary>
 internal sealed partial class UserReview(SourceFile file, FieldCheck fields)
 {
     private const string Fields = "application rights read[] append[] monitoring:flag roles[] api_key initial_password own_password:flag";
@@ -19,7 +19,7 @@ internal sealed partial class UserReview(SourceFile file, FieldCheck fields)
         CheckUser(name, body!);
         var account = AccountOf(name, body!);
         if (account.Roles.Count == 0)
-            file.Refuse(body, $"user {name} has no rights", "add application, read, append, monitoring or roles");
+            file.Refuse(body, $"user {name} has no permissions", "add one of the fields application, read, append, monitoring or roles");
         if (file.IsRefused) return null;
 
         return new(new(Kind.User, name), DeclaredUsers.Body(account), file.PlaceOf(body!))
@@ -46,13 +46,13 @@ internal sealed partial class UserReview(SourceFile file, FieldCheck fields)
         if (application is not null && ($"{application}" != "true" || body["read"] is not null))
         {
             file.Refuse(
-                application, "application must be true, and does not go with read", "give further rights with roles");
+                application, "application must be true, and cannot be combined with read", "use roles to grant more permissions");
         }
 
-        // An empty field must not be read as a missing one: a missing api_key ends the key that applications use.
+        // Do not treat an empty field as omitted: omitting api_key invalidates the key that applications use.
         foreach (var (field, _) in body.AsObject().Where(entry => entry.Value is null))
         {
-            var values = field == DeclaredUsers.KeyField ? KeyChoice.Choices : "one, or delete the line";
+            var values = field == DeclaredUsers.KeyField ? KeyChoice.Choices : "a value, or delete the line";
             file.Refuse(body, $"{field} of the user {name} has no value", $"write {values}");
         }
 
@@ -86,7 +86,7 @@ internal sealed partial class UserReview(SourceFile file, FieldCheck fields)
     private Account AsShipper(Account account, JsonNode append)
     {
         if (account.OwnRole is not null)
-            file.Refuse(append, "append does not go with application or read", "give further rights with roles");
+            file.Refuse(append, "append cannot be combined with application or read", "use roles to grant more permissions");
 
         var indices = Patterns(append);
         return indices.Count > 0 ? Account.Shipper(account.Name, indices) : account;
@@ -95,7 +95,7 @@ internal sealed partial class UserReview(SourceFile file, FieldCheck fields)
     private Account AsMonitoring(Account account, JsonNode body)
     {
         if (account.OwnRole is not null)
-            file.Refuse(body, "monitoring does not go with application, read or append", "give further rights with roles");
+            file.Refuse(body, "monitoring cannot be combined with application, read or append", "use roles to grant more permissions");
 
         return Account.Monitoring(account.Name);
     }
@@ -115,7 +115,7 @@ internal sealed partial class UserReview(SourceFile file, FieldCheck fields)
         // The message does not repeat the value, because somebody may have pasted a key.
         var choice = KeyChoice.Parse($"{word}");
         if (choice is null)
-            file.Refuse(word, "api_key only says whether Quorum makes a key", $"write {KeyChoice.Choices}");
+            file.Refuse(word, "api_key has an invalid value; it only sets whether Quorum creates a key", $"write {KeyChoice.Choices}");
 
         return choice ?? KeyChoice.None;
     }
@@ -124,24 +124,22 @@ internal sealed partial class UserReview(SourceFile file, FieldCheck fields)
     {
         if (!account.KeepsItsRights)
         {
-            file.Refuse(word, "rights is only for an application", "delete it, or add application: true");
+            file.Refuse(word, "the field rights is only for an application", "delete it, or add application: true");
             return account;
         }
 
         var rights = ApplicationRole.Parse($"{word}");
         if (rights is not null) return account.WithRights(rights.Value);
 
-        file.Refuse(word, $"{word} is no kind of rights", $"write {ApplicationRole.Choices}");
+        file.Refuse(word, $"{word} is not a valid value for rights", $"write {ApplicationRole.Choices}");
         return account;
     }
 
-    /// <summary>
-    /// Splits the items of a list as the command Reader splits its argument, and checks each pattern.
-    /// </summary>
+    /// <summary>Splits the list items into index patterns, as the Reader command does with its argument, and checks each pattern.</summary>
     private List<string> Patterns(JsonNode? list)
     {
         if (list is JsonArray items && items.Any(item => item is not JsonValue))
-            file.Refuse(list, "an item of the list is no index's name", "write names or patterns, such as shop-*");
+            file.Refuse(list, "an item of the list is not an index name", "write names or patterns, such as shop-*");
 
         var patterns = JsonTree.Texts(list).SelectMany(Split).ToList();
         foreach (var problem in patterns.Select(RolePattern.ProblemWith))

@@ -23,14 +23,14 @@ internal sealed class WatermarkOrder(IReadOnlyDictionary<string, string> setting
             var shares = values.ConvertAll(EsValue.Share);
 
             if (shares.TrueForAll(share => share is not null))
-                return Rise(shares) ? HeadroomProblem() : new(shown, "make them rise from low to flood_stage");
+                return Rise(shares) ? HeadroomProblem() : new(shown, "use values that increase from low to flood_stage");
             if (shares.Exists(share => share is not null))
-                return new(shown, "give all three as percentages, or all three as sizes");
+                return new(shown, "set all three as percentages, or all three as sizes");
             if (!Fall(values.ConvertAll(EsValue.Bytes)))
-                return new(shown, "a size is free space, so make them fall from low to flood_stage");
+                return new(shown, "use sizes that decrease from low to flood_stage, because a size means free space");
 
             var hasHeadroom = Marks.Any(mark => Given(mark.Name + Headroom) is not null);
-            return hasHeadroom ? new("max_headroom does not go with watermarks that are sizes", "delete it") : null;
+            return hasHeadroom ? new("max_headroom cannot be combined with watermarks that are sizes", "delete max_headroom") : null;
         }
     }
 
@@ -43,7 +43,7 @@ internal sealed class WatermarkOrder(IReadOnlyDictionary<string, string> setting
 
     private string? Given(string name) => settings.GetValueOrDefault(Prefix + name);
 
-    /// <summary>A watermark that is set has no headroom, unless that is set too.</summary>
+    /// <summary>Checks the order of the max_headroom values. An explicitly set watermark has no default headroom.</summary>
     private Problem? HeadroomProblem()
     {
         var given = Marks.Select(mark => Given(mark.Name + Headroom)).ToList();
@@ -55,6 +55,6 @@ internal sealed class WatermarkOrder(IReadOnlyDictionary<string, string> setting
         var bytes = shown.ConvertAll(value => (double?)(EsValue.Bytes(value) ?? double.MaxValue));
         if (Fall(bytes)) return null;
 
-        return new($"max_headroom would be {Shown(shown)}", "set all three, falling from low to flood_stage");
+        return new($"max_headroom would be {Shown(shown)}", "set all three, with values that decrease from low to flood_stage");
     }
 }

@@ -55,7 +55,7 @@ internal sealed class ClusterDeclarations(StageContext context)
         ProvisionedCluster? cluster, CancellationToken cancellation, bool isNew = false, bool keepsImage = false) =>
         Planner.PlanAsync(cluster, isNew, keepsImage, cancellation);
 
-    /// <summary>Refuses what the plan would refuse. Deploy calls this before it changes anything.</summary>
+    /// <summary>Runs the same checks on the files as Plan does. Deploy calls this before it changes anything.</summary>
     /// <param name="digest">The digest of the image to deploy, or null if the registry does not have it.</param>
     /// <returns>The plan's warnings.</returns>
     public async Task<IReadOnlyList<Problem>> CheckAsync(string? digest, CancellationToken cancellation)
@@ -78,14 +78,14 @@ internal sealed class ClusterDeclarations(StageContext context)
         }
         catch (StageException)
         {
-            // A later stage may repair the cluster, so the files are checked without it.
+            // The cluster cannot be read, but a later stage may repair it. Check the files without the cluster.
         }
 
         var plan = await PlanAsync(cluster, cancellation, isNew, keepsImage);
         return plan.Warnings;
     }
 
-    /// <summary>Refuses before the roll what would fail after it, such as a reference to a missing policy.</summary>
+    /// <summary>Fails before the roll if applying the files would fail after the roll, for example because a policy is missing.</summary>
     public async Task RequireAsync(ProvisionedCluster cluster, CancellationToken cancellation)
     {
         if (_declared.Count == 0) return;
@@ -100,7 +100,7 @@ internal sealed class ClusterDeclarations(StageContext context)
         }
     }
 
-    /// <summary>Says whether the folder may differ from what was last deployed. It sends no request to the cluster.</summary>
+    /// <summary>Returns whether the folder may differ from what was last deployed, without contacting the cluster.</summary>
     public async Task<bool> MayHaveChangedAsync(CancellationToken cancellation)
     {
         var deployed = await context.Deployed.ReadAsync(cancellation);
@@ -112,9 +112,11 @@ internal sealed class ClusterDeclarations(StageContext context)
         ProvisionedCluster cluster, Func<Task> guard, IProgress<StageProgress> progress, CancellationToken cancellation) =>
         Deployer.ApplyLoginsAsync(cluster, guard, progress, cancellation);
 
-    /// <summary>Applies what the running nodes take, while the roll cannot go on. The caller holds the cluster's lock.</summary>
-    /// <returns>What was applied and what waits for the roll, in sentences.</returns>
-    /// <exception cref="StageException">A file is refused, and no roll would cure that. Nothing was applied.</exception>
+    /// <summary>
+    /// Applies the changes that the running nodes accept, for use when the roll is blocked. The caller must hold the cluster's lock.
+    /// </summary>
+    /// <returns>Sentences that list the applied changes and the changes that wait for the roll.</returns>
+    /// <exception cref="StageException">A file is invalid for a reason that a roll would not fix. Nothing was applied.</exception>
     public async Task<IReadOnlyList<string>> ApplyBeforeTheRollAsync(
         ProvisionedCluster cluster, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
@@ -125,10 +127,8 @@ internal sealed class ClusterDeclarations(StageContext context)
         return [.. told, .. keys.Facts.Select(fact => $"{fact.Key}: {fact.Value}")];
     }
 
-    /// <summary>
-    /// Applies the folder, and then updates the rights of all API keys. The caller holds the cluster's lock.
-    /// </summary>
-    /// <returns>The roll's outcome, with what was done here.</returns>
+    /// <summary>Applies the folder, and then updates the permissions of all API keys. The caller must hold the cluster's lock.</summary>
+    /// <returns>The roll's outcome, extended with the applied changes.</returns>
     /// <exception cref="UndoneException">The folder was not applied, or the keys were not checked.</exception>
     public async Task<StageOutcome> ApplyAsync(
         ProvisionedCluster cluster,
@@ -143,7 +143,7 @@ internal sealed class ClusterDeclarations(StageContext context)
         return await UndoneException.OnFailureAsync("the API keys are not checked", aligning);
     }
 
-    /// <summary>Two checkouts with the same hash declare the same.</summary>
+    /// <summary>Returns a hash of all definitions. Checkouts with the same hash declare the same definitions.</summary>
     public static string HashOf(IEnumerable<Definition> declared) =>
         ShortHash.Of(declared.Select(definition => $"{definition.Id} {definition.Hash}").Order(StringComparer.Ordinal));
 }

@@ -12,11 +12,11 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
 {
     public const string Title = ClusterFolder.Name + "/";
 
-    // What was done before the roll is reported together with the rest.
+    // Changes applied before the roll are kept here, so that they can be reported together with the later changes.
     private readonly List<Change> _beforeTheRoll = [];
     private AccountKeys? _keys;
 
-    /// <summary>Refuses before the roll what the running nodes refuse, unless the deployment may cure it.</summary>
+    /// <summary>Fails before the roll if the running nodes reject a change, unless the deployment may make them accept it.</summary>
     /// <exception cref="StageException">A change cannot be made.</exception>
     public async Task RequireAsync(ProvisionedCluster cluster, CancellationToken cancellation)
     {
@@ -53,9 +53,9 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
         return set;
     }
 
-    /// <summary>Applies the removed and the new logins, with their roles and API keys.</summary>
-    /// <param name="guard">Runs before the first change, and not at all if there is none.</param>
-    /// <param name="isChosen">Null chooses all changes.</param>
+    /// <summary>Applies only the additions and removals of logins, with their roles and API keys.</summary>
+    /// <param name="guard">A check that runs before the first change. It is skipped if there are no changes.</param>
+    /// <param name="isChosen">A filter for the changes, or null to include all.</param>
     public async Task<IReadOnlyList<Change>> ApplyLoginsAsync(
         ProvisionedCluster cluster, Func<Task> guard, IProgress<StageProgress> progress, CancellationToken cancellation,
         Func<Change, bool>? isChosen = null)
@@ -90,7 +90,7 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
         }
         catch (ElasticsearchException) when (!Directory.Exists(Path.Combine(context.Settings.Root, ClusterFolder.Name)))
         {
-            // Without the folder there are at most leftovers, and the next run removes them.
+            // Ignore the error: without cluster/, the only work is to remove leftover definitions, which the next run can do.
             return outcome;
         }
 
@@ -113,7 +113,7 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
         return WithChanges(outcome, set with { Changes = [.. _beforeTheRoll, .. set.Changes] }, [.. _beforeTheRoll, .. done], warnings);
     }
 
-    /// <returns>What was applied and what waits for the roll, in sentences.</returns>
+    /// <returns>Sentences that list the applied changes and the changes that wait for the roll.</returns>
     public async Task<IReadOnlyList<string>> ApplyWhatNeedsNoRollAsync(
         ProvisionedCluster cluster, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
@@ -140,9 +140,9 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
 
     private static List<string> Describe(IReadOnlyList<Change> done, IReadOnlyList<Change> waiting)
     {
-        (string What, IReadOnlyList<Change> Changes)[] parts = [("was applied without the roll", done), ("waits for the roll", waiting)];
+        (string What, IReadOnlyList<Change> Changes)[] parts = [("were applied without the roll", done), ("wait for the roll", waiting)];
         var told = parts.Where(part => part.Changes.Count > 0);
-        return [.. told.Select(part => $"Of {Title}, this {part.What}: {string.Join("; ", part.Changes)}.")];
+        return [.. told.Select(part => $"These changes from {Title} {part.What}: {string.Join("; ", part.Changes)}.")];
     }
 
     private static async Task<List<string>> TryOutAsync(
@@ -153,7 +153,7 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
         return await new Trial(deploy, superuser).RefusalsAsync(set, content, cancellation);
     }
 
-    /// <summary>Gives each API key the rights that its login has.</summary>
+    /// <summary>Updates each API key so that it has the same permissions as its login.</summary>
     public async Task<StageOutcome> AlignKeysAsync(
         ProvisionedCluster cluster, StageOutcome outcome, CancellationToken cancellation)
     {
@@ -172,16 +172,16 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
         }
         catch (ElasticsearchException away) when (away.IsTemporary && !usesKeys)
         {
-            // The superuser cannot log in while the bastion is down. A team with no key from Quorum can still deploy.
-            return outcome.Warn($"the API keys were not looked at: {away.Message}");
+            // The superuser cannot log in while the bastion is down. That must not block a team that has no API keys from Quorum.
+            return outcome.Warn($"the API keys were not checked: {away.Message}");
         }
 
         return keys.AddTo(outcome);
     }
 
     /// <summary>
-    /// Marks the receipts of definitions that stay without a file. No deployment puts them back, so a change by hand
-    /// is not reported for them.
+    /// Marks the receipts of definitions that are kept although their file was deleted. Manual changes to such definitions are not
+    /// reported, because no deployment would revert them.
     /// </summary>
     private static async Task NoteMissingFilesAsync(ProvisionedCluster cluster, ChangeSet set, CancellationToken cancellation)
     {

@@ -15,7 +15,7 @@ internal static class DeclarationsHistory
         return values.ToDictionary();
     }
 
-    /// <summary>Returns the lines of a plan that leads from the earlier record to the declared definitions.</summary>
+    /// <summary>Returns plan lines that describe how the declared definitions differ from those recorded by an earlier plan.</summary>
     public static IEnumerable<string> Changes(
         IReadOnlyList<Definition> declared,
         Dictionary<string, string> earlierHashes,
@@ -51,7 +51,7 @@ internal static class DeclarationsHistory
             select cut;
     }
 
-    /// <summary>Returns the values of one definition by their paths.</summary>
+    /// <summary>Returns the values of one definition, keyed by JSON path.</summary>
     private static Dictionary<string, string> Below(string id, Dictionary<string, string> values)
     {
         var prefix = $"{id}: ";

@@ -10,10 +10,10 @@ using Quorum.Settings;
 
 namespace Quorum.Declarations.Deploying;
 
-/// <summary>Writes the part of a plan that tells what applying <c>cluster/</c> would change.</summary>
+/// <summary>Writes the part of a plan that shows what applying <c>cluster/</c> would change.</summary>
 internal sealed class DeclarationsPlanner(QuorumSettings settings, IReadOnlyList<Definition> declared)
 {
-    private const string NoCluster = "there is no cluster to ask";
+    private const string NoCluster = "there is no cluster to compare with";
 
     /// <param name="keepsImage">Whether the nodes will keep the image that they run.</param>
     /// <exception cref="StageException">A file is refused.</exception>
@@ -27,8 +27,8 @@ internal sealed class DeclarationsPlanner(QuorumSettings settings, IReadOnlyList
         if (content is null) return DeclaredPlan.Empty;
 
         var triedLogins = await LoginProbe.TryAsync(cluster, content, declared, cancellation);
-        List<string> notCompared = triedLogins ? [] : ["not compared: the users' passwords, which this run cannot try"];
-        if (content.HidesSynonyms) notCompared.Add("not compared: the synonym sets, which Quorum may read after the next Deploy");
+        List<string> notCompared = triedLogins ? [] : ["not compared: the users' passwords, because this run cannot test the logins"];
+        if (content.HidesSynonyms) notCompared.Add("not compared: the synonym sets, which Quorum cannot read until the next Deploy");
 
         var set = ChangesThatFit(content);
         var simulationWarnings = await SimulateAsync(cluster, content, keepsImage, cancellation);
@@ -36,7 +36,7 @@ internal sealed class DeclarationsPlanner(QuorumSettings settings, IReadOnlyList
     }
 
     /// <summary>
-    /// Checks the files without asking a cluster. A new cluster has the Basic licence, unless it asks for a trial.
+    /// Checks the files without contacting a cluster. Assumes the Basic licence, unless the node settings request a trial licence.
     /// </summary>
     /// <exception cref="StageException">A file is refused.</exception>
     public IEnumerable<Problem> WarningsWithoutCluster(bool isNew)
@@ -74,7 +74,10 @@ internal sealed class DeclarationsPlanner(QuorumSettings settings, IReadOnlyList
         return new([.. steps, $"not compared: {why}"], [.. WarningsWithoutCluster(isNew)], Changes: true);
     }
 
-    /// <summary>Adds the misfits to a refusal, so that all problems are told at once.</summary>
+    /// <summary>
+    /// Computes the changes. If a file is invalid, the error also lists conflicts with the planned nodes, so that all problems are reported
+    /// at once.
+    /// </summary>
     private ChangeSet ChangesThatFit(ClusterContent content)
     {
         try
@@ -99,7 +102,7 @@ internal sealed class DeclarationsPlanner(QuorumSettings settings, IReadOnlyList
         return warnings.Select(warning => Problem.Warning(warning));
     }
 
-    /// <returns>The refusals under true, and the warnings under false.</returns>
+    /// <returns>A lookup in which the key true has the errors and the key false has the warnings.</returns>
     private ILookup<bool, string> Misfits(ClusterContent content)
     {
         var version = ElasticsearchVersion.Parse(settings.ElasticsearchVersion);
@@ -109,9 +112,7 @@ internal sealed class DeclarationsPlanner(QuorumSettings settings, IReadOnlyList
             .ToLookup(misfit => misfit.IsRefused, misfit => $"{misfit}");
     }
 
-    /// <summary>
-    /// Lets the cluster judge the changed definitions. What the deployment may cure is only a warning.
-    /// </summary>
+    /// <summary>Has the cluster validate the changed definitions. A rejection that the deployment may fix is only a warning.</summary>
     private async Task<IEnumerable<Problem>> SimulateAsync(
         ProvisionedCluster cluster, ClusterContent content, bool keepsImage, CancellationToken cancellation)
     {
@@ -123,6 +124,6 @@ internal sealed class DeclarationsPlanner(QuorumSettings settings, IReadOnlyList
         var certain = refusals.FindAll(refusal => !outlook.MayCure(refusal));
         if (certain.Count > 0) throw ClusterFolder.Refused(certain);
 
-        return refusals.Select(refusal => Problem.Warning($"as it runs now, {refusal}"));
+        return refusals.Select(refusal => Problem.Warning($"this deployment may fix the following error from the running nodes: {refusal}"));
     }
 }

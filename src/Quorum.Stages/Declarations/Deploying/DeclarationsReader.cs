@@ -8,7 +8,7 @@ using Quorum.Settings;
 
 namespace Quorum.Declarations.Deploying;
 
-/// <summary>Reads what a provisioned cluster has of the things that <c>cluster/</c> declares.</summary>
+/// <summary>Reads a provisioned cluster's current definitions, for comparison with <c>cluster/</c>.</summary>
 internal static class DeclarationsReader
 {
     /// <returns>Null if nothing is declared and no earlier run left a receipt.</returns>
@@ -25,7 +25,7 @@ internal static class DeclarationsReader
     }
 
     /// <summary>
-    /// Returns the settings of <c>elasticsearch.yml</c>. The image's own checks tell what is wrong there.
+    /// Returns the settings of <c>elasticsearch.yml</c>. Errors in the file are ignored here, because the image checks report them.
     /// </summary>
     public static Dictionary<string, string> NodeSettings(QuorumSettings settings)
     {
@@ -41,7 +41,7 @@ internal static class DeclarationsReader
         var size = CurlScript.Pack(body).Length;
         if (size <= CurlScript.MaxBodyCharacters) return null;
 
-        return $"it has {size >> 10} KiB when packed, "
-            + $"and a command of Systems Manager takes {CurlScript.MaxBodyCharacters >> 10} KiB";
+        return $"its packed size is {size >> 10} KiB, "
+            + $"but a Systems Manager command can carry at most {CurlScript.MaxBodyCharacters >> 10} KiB";
     }
 }

@@ -7,7 +7,9 @@ namespace Quorum.Declarations.Deploying;
 /// <summary>Has a provisioned cluster simulate the changed templates, component templates and pipelines.</summary>
 internal static class DeclarationsSimulation
 {
-    /// <summary>Returns what Elasticsearch refuses. The check needs a run that may log in as the superuser.</summary>
+    /// <summary>
+    /// Returns Elasticsearch's errors for the changed definitions. The check is skipped if the run cannot log in as the superuser.
+    /// </summary>
     public static async Task<List<string>> RefusalsAsync(
         ProvisionedCluster cluster,
         ClusterContent content,

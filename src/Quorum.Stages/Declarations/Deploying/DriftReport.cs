@@ -8,7 +8,9 @@ using Quorum.Stack.Company;
 
 namespace Quorum.Declarations.Deploying;
 
-/// <summary>What a smoke test finds changed by hand, in what was deployed from <c>cluster/</c> and in the firewall.</summary>
+/// <summary>
+/// The manual changes that a smoke test finds in the security groups and in the definitions deployed from <c>cluster/</c>.
+/// </summary>
 internal sealed record DriftReport(IReadOnlyList<string> Changes)
 {
     private IReadOnlyList<string> Unread { get; init; } = [];
@@ -20,11 +22,13 @@ internal sealed record DriftReport(IReadOnlyList<string> Changes)
         get
         {
             foreach (var warning in Changes.Concat(Unread)) yield return new(StageOutcome.Warning, warning);
-            if (!TriedLogins) yield return new("not compared", "the users' passwords, which this run cannot try");
+            if (!TriedLogins) yield return new("not compared", "the users' passwords, because this run cannot test the logins");
         }
     }
 
-    /// <summary>The text that <c>nightly-issue.sh</c> reads. It is empty when nothing is known.</summary>
+    /// <summary>
+    /// The text that <c>nightly-issue.sh</c> reads. It is empty if no change was found but the comparison was incomplete.
+    /// </summary>
     public string ForTheIssue
     {
         get
@@ -35,7 +39,9 @@ internal sealed record DriftReport(IReadOnlyList<string> Changes)
         }
     }
 
-    /// <summary>Reads as the smoke user. A failure is only reported, because the smoke test has its own verdict.</summary>
+    /// <summary>
+    /// Finds manual changes, logged in as the smoke test's user. A read error is reported, but does not fail the smoke test.
+    /// </summary>
     public static async Task<DriftReport> ReadAsync(ProvisionedCluster cluster, CancellationToken cancellation)
     {
         var context = cluster.Context;

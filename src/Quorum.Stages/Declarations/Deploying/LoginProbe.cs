@@ -8,18 +8,18 @@ using Quorum.Secrets;
 namespace Quorum.Declarations.Deploying;
 
 /// <summary>
-/// Tries the login that SSM has for each declared user. Elasticsearch shows no trace of a changed password, so there is
-/// no other way to notice one. A person who owns their password is left out.
+/// Logs in as each declared user with the password from SSM, which is the only way to detect a changed password. Users who manage their own
+/// password are skipped.
 /// </summary>
 internal static class LoginProbe
 {
     /// <summary>
-    /// A node takes a tenth of a second to check a password, and a command of the bastion takes longer.
+    /// How many logins are tested in parallel. Each password check takes a tenth of a second, and longer through RunCommand.
     /// </summary>
     private const int AtOnce = 8;
 
     /// <summary>Adds the logins that do not work to <see cref="ClusterContent.BrokenLogins"/>.</summary>
-    /// <returns>False if this run may not read the logins, or got no answer.</returns>
+    /// <returns>False if this run has no permission to read the logins, or the cluster did not respond.</returns>
     public static async Task<bool> TryAsync(
         ProvisionedCluster cluster,
         ClusterContent content,
@@ -40,7 +40,7 @@ internal static class LoginProbe
             var trust = await cluster.LoginAsync(ClusterUse.Smoke, cancellation);
             if (trust is null) return true;
 
-            // The logins are tried on a node that has just let one in, so that a 401 is about the password.
+            // Use a node that has just accepted Quorum's own login, so that a 401 can only mean a wrong password.
             await ours.AuthenticateAsync(cancellation);
             foreach (var some in users.Chunk(AtOnce))
             {
@@ -81,7 +81,9 @@ internal static class LoginProbe
         catch (ElasticsearchException refused) when (refused.Status == HttpStatusCode.Unauthorized)
         {
             var account = new Account(user.Id.Name, [.. user.Uses.Select(role => role.Name)]);
-            var hint = account.Target == nameof(Account.Reader) ? $" ({DeclaredUsers.OwnPasswordField}: true lets a person keep it)" : "";
+            var hint = account.Target == nameof(Account.Reader)
+                ? $" (set {DeclaredUsers.OwnPasswordField}: true to let a person choose their own password)"
+                : "";
             return $"the password of {published.User} is not the one in SSM{hint}";
         }
     }

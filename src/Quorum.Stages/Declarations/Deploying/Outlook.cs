@@ -5,12 +5,12 @@ using Quorum.Rollout;
 
 namespace Quorum.Declarations.Deploying;
 
-/// <summary>Tells whether the nodes may accept after the deployment what they refuse now.</summary>
-/// <param name="MayBringPlugins">A plugin adds settings, field types, analyzers and processors.</param>
-/// <param name="ChangesScripting">Settings decide which scripts and databases a pipeline may use.</param>
+/// <summary>Predicts whether a definition that the nodes reject now may be accepted after the deployment.</summary>
+/// <param name="MayBringPlugins">Whether the new image may have plugins, which add settings, field types, analyzers and processors.</param>
+/// <param name="ChangesScripting">Whether the run changes settings that control which scripts and databases a pipeline may use.</param>
 internal sealed record Outlook(bool ChangesVersion, bool ChangesImage, bool MayBringPlugins, bool ChangesScripting)
 {
-    /// <summary>These words mark a mistake in the form, which no plugin cures.</summary>
+    /// <summary>Phrases in an error that indicate a malformed definition, which no plugin can fix.</summary>
     private static readonly string[] OfTheForm =
     [
         "unknown parameter [", "unsupported parameters", "required property is missing", "failed to parse value",
@@ -38,20 +38,20 @@ internal sealed record Outlook(bool ChangesVersion, bool ChangesImage, bool MayB
         var series = $"{planned.Major}.{planned.Minor}.";
         var changesVersion = deployed.Any(version => !version.StartsWith(series, StringComparison.Ordinal));
 
-        // Quorum knows all attributes of an image just if it is Elastic's, and runs no step of the team's.
+        // AreAll is true only for Elastic's base image without custom build steps. Any other image may contain plugins.
         var source = PlannedImage.ReadSource(context.Settings);
         var dockerfile = Encoding.UTF8.GetString(source.Context.Dockerfile);
         var mayBringPlugins = !source.Attributes.AreAll || Mentions(dockerfile, ["elasticsearch-plugin"]);
         return new(changesVersion, ChangesImage: true, mayBringPlugins, changesScripting);
     }
 
-    /// <param name="refusal">A line that begins with its place, and goes on with "Elasticsearch refuses".</param>
+    /// <param name="refusal">A message that begins with a file and line, followed by "Elasticsearch refuses".</param>
     public bool MayCure(string refusal)
     {
         if (ChangesVersion) return true;
         if (Mentions(refusal, OfTheForm)) return false;
 
-        // The reason follows the place and the definition's name, and their words must not count.
+        // Search only the reason, so that words in the file name or the definition's name do not match.
         var reason = refusal.Split(": ", 3)[^1];
         var needsImage = MayBringPlugins || Mentions(reason, OfFiles) || Mentions(reason, OfScripting);
         return (ChangesImage && needsImage) || (ChangesScripting && Mentions(reason, OfScripting));

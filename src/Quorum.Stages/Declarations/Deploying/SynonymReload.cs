@@ -8,15 +8,17 @@ using Quorum.Snapshots;
 namespace Quorum.Declarations.Deploying;
 
 /// <summary>
-/// Gives each copy its synonyms after a restore, or after all nodes have started at once. A copy that starts before the synonyms'
-/// own index goes on without them, and no health or drift shows it.
+/// Reloads synonyms after a restore or a full cluster restart. A shard copy that starts before the synonyms index runs without synonyms,
+/// and neither cluster health nor the drift check shows this.
 /// </summary>
 internal sealed class SynonymReload(ProvisionedCluster cluster)
 {
     private static readonly TimeSpan ForMaster = TimeSpan.FromMinutes(1), ForShards = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(2);
 
-    /// <summary>The command's own work is done, so a failure here is only a warning.</summary>
+    /// <summary>
+    /// Reloads the synonyms and adds the result to the outcome. A failure is only a warning, because the command's main work has succeeded.
+    /// </summary>
     public async Task<StageOutcome> AddToAsync(StageOutcome outcome, CancellationToken cancellation)
     {
         List<string> indices = [];
@@ -54,9 +56,12 @@ internal sealed class SynonymReload(ProvisionedCluster cluster)
         !index.IsClosed && index.All.Any(setting => Definition.UsedBySetting(setting.Key, setting.Value)?.Kind == Kind.Synonyms);
 
     private static StageOutcome Unsure(StageOutcome outcome, List<string> indices) => outcome.Warn(
-        $"{RestoreSelection.Listed(indices)} may search without synonyms; once the cluster is green, see {Advice.Docs("synonyms")}");
+        $"searches in {RestoreSelection.Listed(indices)} may ignore synonyms; once the cluster is green, see {Advice.Docs("synonyms")}");
 
-    /// <summary>A copy that has no node yet will find the synonyms by itself. One that is starting may have missed them.</summary>
+    /// <summary>
+    /// Returns whether the synonyms index is available and no copy of the indices is initializing. An initializing copy may have missed the
+    /// synonyms, whereas an unassigned copy will load them when it starts.
+    /// </summary>
     private static async Task<bool> IsReadyAsync(ElasticsearchClient client, List<string> indices, CancellationToken cancellation)
     {
         var copies = await client.ShardsAsync(cancellation);

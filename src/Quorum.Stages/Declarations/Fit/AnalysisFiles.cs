@@ -3,7 +3,7 @@ using Quorum.Images.Config;
 
 namespace Quorum.Declarations.Fit;
 
-/// <summary>Holds the files that an analyzer names against the image. Without one, no index can be created.</summary>
+/// <summary>Checks that the image contains the files that analyzers refer to. Creating an index fails if such a file is missing.</summary>
 internal static class AnalysisFiles
 {
     private const string Config = "config/", Home = "/usr/share/elasticsearch/";
@@ -20,7 +20,7 @@ internal static class AnalysisFiles
                select Lacks(setting, path, cluster.Image);
     }
 
-    /// <returns>Paths from Elasticsearch's home folder. That of a folder ends with a slash.</returns>
+    /// <returns>Paths relative to Elasticsearch's home folder. A folder's path ends with a slash.</returns>
     private static IEnumerable<string> PathsIn(GivenSetting setting, List<GivenSetting> all)
     {
         var parts = setting.Name.Split('.');
@@ -55,12 +55,12 @@ internal static class AnalysisFiles
     {
         Remedy remedy = path.StartsWith(Config, StringComparison.Ordinal)
             ? $"correct the name, or add images/elasticsearch/{path}"
-            : "put the file below images/elasticsearch/config, and write its path from there";
+            : "put the file below images/elasticsearch/config, and write its path relative to that folder";
 
         if (image.FilesAreAll)
-            return new(setting.From, $"the image lacks {path}, which {setting.Name} names", remedy, IsRefused: true);
+            return new(setting.From, $"the image lacks {path}, which {setting.Name} refers to", remedy, IsRefused: true);
 
-        var problem = $"{setting.Name} names {path}, which the image does not get from its folder";
-        return new(setting.From, problem, $"unless the base image or the Dockerfile brings it, {remedy}");
+        var problem = $"{setting.Name} refers to {path}, which is not copied into the image from images/elasticsearch";
+        return new(setting.From, problem, $"unless the base image or the Dockerfile provides the file, {remedy}");
     }
 }

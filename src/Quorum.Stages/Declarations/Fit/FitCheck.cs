@@ -6,14 +6,16 @@ using Quorum.Snapshots;
 namespace Quorum.Declarations.Fit;
 
 /// <summary>
-/// Holds the definitions against the planned nodes, the image and each other. Unchanged definitions are checked too,
-/// because the nodes may be what changes. It sends no request.
+/// Checks that the definitions are compatible with the planned nodes, the image and each other, without sending any request. Unchanged
+/// definitions are checked too, because the nodes may change.
 /// </summary>
 internal sealed class FitCheck
 {
     public const string ClusterShardLimit = "cluster.routing.allocation.total_shards_per_node";
 
-    /// <summary>The copies of the security index, and of the indices that prove a roll and the smoke test.</summary>
+    /// <summary>
+    /// The number of shard copies that Quorum needs for the security index and for the probe indices of rolls and smoke tests.
+    /// </summary>
     private const int CopiesOfQuorum = 8;
 
     private readonly PlannedCluster _cluster;
@@ -35,13 +37,13 @@ internal sealed class FitCheck
         _placement = new(cluster, limit is null ? null : new(ClusterShardLimit, $"{limit.Body}", limit));
     }
 
-    /// <summary>Returns only what a file can mend. What was made by hand is not Quorum's to refuse.</summary>
+    /// <summary>Returns only the problems that editing a file can fix. Quorum does not reject manually created definitions.</summary>
     public IEnumerable<Misfit> Misfits()
     {
         var templates = _all.Values.Where(definition => definition.Id.Kind == Kind.Template);
         var indices = templates.Select(template => NewIndex.Of(template, _all)).ToList();
 
-        // A component that no template uses yet is judged as if one used it alone.
+        // An unused component template is checked as if it were the only component of an index template.
         var unused = Declared(Kind.Component).Except(indices.SelectMany(index => index.Parts));
         var ofComponents = unused.Select(component => NewIndex.Of(component, _all)).Where(FitsNoDataStream);
         var withSettings = Declared(Kind.Component).Concat(Declared(Kind.Template));
@@ -101,7 +103,7 @@ internal sealed class FitCheck
         var lifecycle = new Lifecycle(policy);
         yield return lifecycle.WithoutReplicas();
 
-        // A template that does not fit from the start has its own misfit.
+        // Skip templates whose new indices already cannot be allocated, because those are reported separately.
         var users = indices.Where(index => index[Lifecycle.NameSetting]?.Value == policy.Id.Name)
             .DefaultIfEmpty(NewIndex.Of(policy, _all))
             .Where(index => _placement.Against(index) is null);
@@ -118,18 +120,23 @@ internal sealed class FitCheck
             $"write {RepositoryGoal.Nightly.Id}, or add cluster/{Kind.Slm.Folder}/{awaited.Name}.json",
             IsRefused: _content.IsKnown);
 
-    /// <summary>A node takes such a template. Its indices are then red, or silently have no synonyms.</summary>
+    /// <summary>
+    /// Finds references to missing synonym sets. Elasticsearch accepts such a template, but its indices are then red or silently have no
+    /// synonyms.
+    /// </summary>
     private IEnumerable<Misfit> OfSynonymSets(Definition template) =>
         from set in template.Uses
         where set.Kind == Kind.Synonyms && !_all.ContainsKey(set)
         let isCertain = _content.IsKnown && !_content.HidesSynonyms
         select new Misfit(
             template,
-            isCertain ? $"there is no {set}" : $"no file declares {set}, and the cluster was not asked for it",
+            isCertain ? $"there is no {set}" : $"no file declares {set}, and Quorum did not check whether the cluster has it",
             $"correct the name, or add cluster/{set.Kind.Folder}/{set.Name}.json",
             IsRefused: isCertain);
 
-    /// <summary>A running cluster tells its built-in definitions itself. For a new one they come from a list.</summary>
+    /// <summary>
+    /// For a new cluster, checks the name against a static list of built-in definitions. A running cluster is queried instead.
+    /// </summary>
     private Misfit? OfBuiltInName(Definition definition)
     {
         var isNewCluster = _content.IsKnown && _content.Stored.Count == 0;
@@ -139,7 +146,10 @@ internal sealed class FitCheck
         return new(definition, $"{definition.Id} is built in", BuiltInNames.RemedyFor(definition.Id), IsRefused: true);
     }
 
-    /// <summary>A built-in template may use the component, and its data streams begin in the hot tier.</summary>
+    /// <summary>
+    /// Returns false if the component template would work for a data stream, which starts in the hot tier. A built-in data stream template
+    /// may use the component.
+    /// </summary>
     private bool FitsNoDataStream(NewIndex index)
     {
         if (index[Placement.TierPreference] is not null) return true;
@@ -156,7 +166,7 @@ internal sealed class FitCheck
         // The setting may come from a component that was made by hand. The template's file can override it.
         if (misfit.In.Place.Length == 0) misfit = misfit with { In = index.Template };
 
-        var harm = misfit.IsRefused ? "are red" : "stay yellow and halt every roll";
+        var harm = misfit.IsRefused ? "would be red" : "would stay yellow and halt every roll";
         return misfit with { What = $"{misfit.What}, so the indices of {index.Template.Id} {harm}" };
     }
 
