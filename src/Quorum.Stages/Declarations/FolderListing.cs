@@ -11,8 +11,8 @@ namespace Quorum.Declarations;
 internal sealed record ListedFile(string Path, Kind Kind, string Name, string? Profile);
 
 /// <summary>
-/// Decides which files of <c>cluster/</c> are read. It refuses every other file by name, because a skipped file would
-/// count as deleted. Only notes, leftovers of tools and the files of other profiles are skipped.
+/// Decides which files of <c>cluster/</c> are read. An unrecognized file is an error, because skipping it would treat its definition as
+/// deleted. Only notes, files left by tools, and the files of other profiles are skipped.
 /// </summary>
 internal sealed class FolderListing(string folder, ProfileNames profiles, Findings findings)
 {
@@ -35,7 +35,7 @@ internal sealed class FolderListing(string folder, ProfileNames profiles, Findin
         ".prettierrc*", ".prettierignore", ".yamllint*", ".markdownlint*",
     ];
 
-    // People also rename files to these extensions, so such a file counts as a copy only if the original exists.
+    // A file with one of these extensions is skipped as a backup only if the original exists. Otherwise it may be a renamed original.
     private static readonly string[] Copies = [".bak", ".orig", ".rej", ".old", ".save", ".tmp"];
 
     public IReadOnlyList<ListedFile> Files()
@@ -49,7 +49,7 @@ internal sealed class FolderListing(string folder, ProfileNames profiles, Findin
     }
 
     public static void RefuseUnreadable(string path, Exception error, Findings findings) => findings.Refuse(
-        path, null, $"cannot be read ({error.Message})", "check its permissions, or where the link leads");
+        path, null, $"cannot be read ({error.Message})", "check its permissions, or its target if it is a symbolic link");
 
     public static Remedy OneFileForEach(Kind kind) => $"put each {kind.Noun} into its own file, such as {kind.Folder}/NAME.yml";
 
@@ -105,7 +105,7 @@ internal sealed class FolderListing(string folder, ProfileNames profiles, Findin
         var kind = Array.Find(Kind.InOrder, each => each.Folder == parts[0] && parts.Length == DepthOf(each));
         if (kind is not null && (isSource || kind.IsPlain(path))) return new(path, kind, parts[^1], profile);
 
-        findings.Refuse(path, null, "nothing reads this file", $"{RemedyForUnread(path, parts)}");
+        findings.Refuse(path, null, "Quorum does not recognize this file's name or location", $"{RemedyForUnread(path, parts)}");
         return null;
     }
 
@@ -121,29 +121,30 @@ internal sealed class FolderListing(string folder, ProfileNames profiles, Findin
         if (profileFolder is not null)
         {
             var stem = string.Join('/', parts.Where(part => part != profileFolder));
-            return $"a profile has no folder; name its file {stem}.{profileFolder}{Path.GetExtension(path)}";
+            return $"name the file {stem}.{profileFolder}{Path.GetExtension(path)}, because profiles use a suffix instead of a folder";
         }
 
         if (plain is not null)
-            return $"put a {plain.Noun} into {plain.Folder}/, end a note's name with .md, or move it out of the folder";
+            return $"if it is a {plain.Noun}, move it to {plain.Folder}/; if it is a note, end its name with .md; "
+                + "otherwise move it out of the folder";
 
         if (parts is [var name] && Array.Find(Kind.InOrder, kind => kind.Folder == name) is { } meant) return OneFileForEach(meant);
 
         var folders = Kind.InOrder.Where(kind => !kind.IsOneFile).Select(kind => $"{kind.Folder}/");
-        return $"use settings.json, users.yml, {Words.List(folders)}";
+        return $"use one of these locations: settings.json, users.yml, {Words.List(folders)}";
     }
 
     private void WarnOfMisspeltProfile(ListedFile file, List<ListedFile> all)
     {
         if (file.Profile is not null || Path.GetExtension(file.Name) is not ['.', .. var suffix]) return;
 
-        // A typo is told only beside the plain file, because many a last word is close to a profile's name.
+        // Report a typo only if the file also exists without the suffix, because many suffixes resemble a profile name by chance.
         var baseName = Path.GetFileNameWithoutExtension(file.Name);
         var hasPlainFile = all.Exists(other => other.Kind == file.Kind && other.Name == baseName);
         var meant = profiles.LongOrShortFor(suffix) ?? (hasPlainFile ? TypedText.Nearest(suffix, profiles.Known) : null);
         if (meant is null && !ProfileNames.IsUsual(suffix)) return;
 
-        var problem = $"there is no profile {suffix}, so this is applied to all, under the name {file.Name}";
+        var problem = $"there is no profile {suffix}, so this file applies to all profiles, under the name {file.Name}";
         Remedy remedy = meant is null ? $"the profiles are {Words.List(profiles.Known)}" : $"did you mean {meant}?";
         findings.Warn(file.Path, null, problem, remedy);
     }

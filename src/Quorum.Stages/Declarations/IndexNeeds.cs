@@ -4,10 +4,12 @@ using Quorum.Snapshots;
 
 namespace Quorum.Declarations;
 
-/// <summary>Finds the definitions that indices need and the cluster lacks. Elasticsearch restores an index without them.</summary>
+/// <summary>
+/// Finds templates, pipelines and other definitions that indices need but the cluster lacks. Restoring an index does not restore them.
+/// </summary>
 internal sealed class IndexNeeds(ElasticsearchClient client, CancellationToken cancellation)
 {
-    /// <summary>Returns each missing definition that a setting names, with the names of the indices.</summary>
+    /// <summary>Returns each missing definition that an index setting refers to, with the names of the affected indices.</summary>
     public async Task<List<IGrouping<Id, string>>> MissingAsync(IEnumerable<IndexSettings> indices)
     {
         var uses =
@@ -17,12 +19,14 @@ internal sealed class IndexNeeds(ElasticsearchClient client, CancellationToken c
             where id is not null
             group index.Name by id;
 
-        // The reads go at once, so that they share a command of the bastion.
+        // Send the requests concurrently, so that they can be batched into one RunCommand call on the bastion.
         var answers = await Task.WhenAll(uses.Select(users => client.DefinitionsAsync(users.Key.Path, cancellation)));
         return [.. uses.Where((_, place) => answers[place] is not { Count: > 0 })];
     }
 
-    /// <summary>A failure is only a warning too, because the command has done its own work.</summary>
+    /// <summary>
+    /// Returns a warning for each missing definition. A failed check is also only a warning, because the command's main work has succeeded.
+    /// </summary>
     /// <param name="only">The indices to check, or null for all.</param>
     public async Task<IEnumerable<Problem>> WarningsAsync(IReadOnlySet<string>? only = null)
     {
@@ -41,7 +45,7 @@ internal sealed class IndexNeeds(ElasticsearchClient client, CancellationToken c
         var (readingIndices, readingStreams) = (client.IndexSettingsAsync(cancellation), client.DataStreamsAsync(cancellation));
         await Task.WhenAll(readingIndices, readingStreams);
 
-        // Elasticsearch and Kibana look after the names that begin with a dot.
+        // Skip names that begin with a dot, because Elasticsearch and Kibana manage those.
         var streams = (await readingStreams).Where(stream => !stream.Key.StartsWith('.') && stream.Value.Any(counts)).ToDictionary();
         var backing = streams.Values.SelectMany(indices => indices).ToHashSet();
         var ofTheTeam = (await readingIndices).Where(index => !index.Name.StartsWith('.') || backing.Contains(index.Name));
@@ -63,7 +67,7 @@ internal sealed class IndexNeeds(ElasticsearchClient client, CancellationToken c
 
             warnings.Add(Problem.Warning(
                 $"this cluster lacks {missing}, so {Consequence(kind, RestoreSelection.Listed(users))}",
-                $"declare the missing {kind.Noun} in {ClusterFolder.Name}/{kind.Folder}, then {Advice.Deploy}"));
+                $"declare the missing {kind.Noun} in {ClusterFolder.Name}/{kind.Folder}, then run {Advice.Deploy}"));
         }
     }
 
@@ -80,6 +84,6 @@ internal sealed class IndexNeeds(ElasticsearchClient client, CancellationToken c
         if (missing == Kind.Template) return $"the next rollover of {users} will fail";
         if (missing == Kind.Pipeline) return $"writes to {users} fail";
 
-        return missing == Kind.Ilm ? $"nothing rolls over or deletes {users}" : $"searches in {users} miss its synonyms";
+        return missing == Kind.Ilm ? $"{users} will not be rolled over or deleted" : $"searches in {users} run without those synonyms";
     }
 }

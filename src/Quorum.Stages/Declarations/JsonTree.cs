@@ -42,7 +42,7 @@ internal static partial class JsonTree
         return Convert.ToHexStringLower(hash)[..HashCharacters];
     }
 
-    /// <summary>Describes the differences for people to read. No decision depends on the result.</summary>
+    /// <summary>Describes the differences, for display only. The result is not used to decide what to apply.</summary>
     public static IEnumerable<string> Differences(JsonNode stored, JsonNode wanted) =>
         Differences(Flat(stored), Flat(wanted));
 
@@ -69,7 +69,9 @@ internal static partial class JsonTree
     private static bool HasValuesBelow(string path, Dictionary<string, string> values) =>
         values.Keys.Any(inner => inner.StartsWith($"{path}.", StringComparison.Ordinal));
 
-    /// <summary>Recognizes a secret by its form, its name, or the field that a processor writes it to.</summary>
+    /// <summary>
+    /// Returns whether a value looks like a secret, based on its format, its name, or the field that a processor writes it to.
+    /// </summary>
     public static bool LooksSecret(string path, JsonNode? value)
     {
         if (value is null or JsonObject) return false;
@@ -88,7 +90,7 @@ internal static partial class JsonTree
     [GeneratedRegex(@"://[\w.-]{1,64}:[\w.~!+=-]{1,128}@|\bBearer [\w.=-]{16}|\bAKIA[0-9A-Z]{16}|PRIVATE KEY-----")]
     private static partial Regex SecretForm();
 
-    /// <summary>Returns the values as text by their paths, with secrets masked.</summary>
+    /// <summary>Returns the values as strings, keyed by path, with secrets masked.</summary>
     public static Dictionary<string, string> Flat(JsonNode node) => Leaves(node)
         .GroupBy(leaf => leaf.Path.Replace("template.settings.index.", "template.settings."))
         .ToDictionary(leaves => leaves.Key, leaves => Shown(leaves.Key, leaves.Last().Value));

@@ -3,9 +3,9 @@ using Quorum.Input.Text;
 
 namespace Quorum.Declarations;
 
-/// <summary>A kind of thing that <c>cluster/</c> declares.</summary>
-/// <param name="Folder">Its folder, or its file without the extension.</param>
-/// <param name="Wrapper">The field that holds the definition in Elasticsearch's answer.</param>
+/// <summary>A kind of definition that <c>cluster/</c> can declare, such as a role or an index template.</summary>
+/// <param name="Folder">The name of the folder for this kind, or of its single file without the extension.</param>
+/// <param name="Wrapper">The field that holds the definition in Elasticsearch's response.</param>
 internal sealed record Kind(string Folder, string Noun, string Api, string? Wrapper = null)
 {
     public static readonly Kind
@@ -30,7 +30,7 @@ internal sealed record Kind(string Folder, string Noun, string Api, string? Wrap
         "transient_metadata", "username",
     ];
 
-    /// <summary>Ends the name of a file that has only the rules or the template, and not the body of a request.</summary>
+    /// <summary>The extension of files that contain raw synonym rules or a raw search template instead of a request body.</summary>
     public string? PlainExtension { get; private init; }
 
     public int MaxBytes { get; private init; } = TextFile.MaxBytes;
@@ -38,16 +38,15 @@ internal sealed record Kind(string Folder, string Noun, string Api, string? Wrap
     public bool IsOneFile => this == Setting || this == User;
 
     /// <summary>
-    /// Whether applying this kind needs rights that the deploy user must not have. A lifecycle policy runs with the
-    /// rights of its author, who must be allowed to delete indices. Whoever writes roles or users can take every
-    /// right. A template can give people's indices any alias, a pipeline or a script can change their documents, and
-    /// synonyms change what they find.
+    /// Whether applying this kind needs permissions that the deploy user must not have. A lifecycle policy runs with its author's
+    /// permissions, which must include deleting indices. Anyone who can write roles or users can gain any permission. Templates can add any
+    /// alias to the team's indices, pipelines and scripts can change documents, and synonyms change search results.
     /// </summary>
     public bool NeedsSuperuser => this != Setting && this != Slm;
 
     public bool IsPlain(string path) => Path.GetExtension(path).Equals(PlainExtension, StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>Returns the definitions in the answer of a GET, each in the form that a PUT accepts.</summary>
+    /// <summary>Returns the definitions in a GET response, each in the form that a PUT accepts.</summary>
     public IEnumerable<Definition> Read(JsonObject answer)
     {
         var entries = answer[$"{Wrapper}s"] is JsonArray list

@@ -7,8 +7,7 @@ using Quorum.Secrets;
 namespace Quorum.Declarations;
 
 /// <summary>
-/// Finds what Elasticsearch would refuse in well-formed files, and what it would accept although it harms the team. It
-/// sends no request.
+/// Checks well-formed files for definitions that Elasticsearch would reject, or would accept with harmful results. Sends no request.
 /// </summary>
 internal sealed class Objections
 {
@@ -18,7 +17,7 @@ internal sealed class Objections
     {
         _content = content;
 
-        // This tracks what the cluster has when each file is applied. Removals come last, so nothing leaves it.
+        // Track which definitions exist at the moment each file is applied. Removals are ignored, because they are applied last.
         var present = new Dictionary<Id, Definition>(content.Stored);
         foreach (var definition in declared.Where(each => !content.Unsupported.Contains(each.Id.Kind)))
         {
@@ -34,7 +33,7 @@ internal sealed class Objections
 
     public List<string> Warnings { get; } = [];
 
-    /// <summary>Takes the problems that depend on the cluster. They are only warnings if it was not asked.</summary>
+    /// <summary>The list for problems that depend on the cluster's state. They are only warnings if the cluster was not queried.</summary>
     private List<string> ClusterProblems => _content.IsKnown ? Refusals : Warnings;
 
     private void Check(Definition definition, Dictionary<Id, Definition> present)
@@ -57,16 +56,16 @@ internal sealed class Objections
     {
         var problem = _content.TooLarge(definition);
         if (problem is not null)
-            Add(ClusterProblems, definition, problem, "split it, or use a tunnel or direct access");
+            Add(ClusterProblems, definition, problem, "split the definition, or connect to the cluster through a tunnel or directly");
     }
 
     private void CheckSnapshotPolicy(Definition policy, Dictionary<Id, Definition> present)
     {
         var schedule = new Cron($"{policy.Body["schedule"]}");
         var problem = schedule.Problem ?? TooFrequent(schedule, present);
-        if (problem is not null) Add(Refusals, policy, $"the schedule {problem}", "write one such as 0 30 1 * * ?, which is in UTC");
+        if (problem is not null) Add(Refusals, policy, $"the schedule {problem}", "write a schedule such as 0 30 1 * * ?, which is in UTC");
         if (schedule.Ignored is [_, ..] ignored)
-            Add(Warnings, policy, $"Elasticsearch ignores {ignored} in the schedule", "delete it, and give the time in UTC");
+            Add(Warnings, policy, $"Elasticsearch ignores {ignored} in the schedule", "delete that part, and write the time in UTC");
 
         var repository = $"{policy.Body["repository"]}";
         if (_content.Repositories.Contains(repository)) return;
@@ -90,7 +89,7 @@ internal sealed class Objections
             .Where(name => _content.Stored.ContainsKey(new(Kind.OtherUser, name)));
         foreach (var name in taken)
         {
-            var problem = $"{user.Id} needs the user {name}, which somebody made by hand";
+            var problem = $"{user.Id} needs the Elasticsearch user name {name}, but somebody created a user of that name by hand";
             Add(Refusals, user, problem, "choose another name, or delete that user");
         }
     }
@@ -100,7 +99,7 @@ internal sealed class Objections
         var changed = declared.FirstOrDefault(each => IsWatermark(each) && !_content.Has(each));
         if (changed is null) return;
 
-        // A setting that Quorum made, and that has left the file, gets its default back.
+        // A setting that Quorum created reverts to its default when it is removed from the file.
         var staying = present.Values.Where(IsWatermark).Where(each =>
             declared.Contains(each) || _content.Receipts.GetValueOrDefault(each.Id) is not { Made: true });
         var problem = new WatermarkOrder(staying.ToDictionary(each => each.Id.Name, each => $"{each.Body}")).Problem;
@@ -115,7 +114,7 @@ internal sealed class Objections
         var feature = PaidFeature(definition);
         if (feature is null) return;
 
-        Add(ClusterProblems, definition, $"the Basic licence lacks {feature}", "delete it, or install a licence first");
+        Add(ClusterProblems, definition, $"the Basic licence lacks {feature}", "remove that feature, or install a licence first");
     }
 
     private void CheckClashes(Definition template, Dictionary<Id, Definition> present)
@@ -123,7 +122,7 @@ internal sealed class Objections
         foreach (var other in present.Values.Where(other => Clashes(template, other)))
         {
             var problem = $"{other.Id} matches the same indices with the same priority {template.Priority}";
-            Add(Refusals, template, problem, "choose another");
+            Add(Refusals, template, problem, "choose another priority");
         }
     }
 
@@ -151,9 +150,9 @@ internal sealed class Objections
     {
         var meant = known.Meant(name);
         if (meant is not null)
-            Add(Refusals, definition, $"{name} is no {what}", $"did you mean {meant}?");
+            Add(Refusals, definition, $"{name} is not a known {what}", $"did you mean {meant}?");
         else if (!known.Has(name))
-            Add(Warnings, definition, $"{name} is no {what} that Quorum knows", "check its spelling");
+            Add(Warnings, definition, $"Quorum does not know the {what} {name}", "check its spelling");
     }
 
     private void CheckReplicas(Definition template, Dictionary<Id, Definition> present)
@@ -168,8 +167,8 @@ internal sealed class Objections
         var maxReplicas = autoExpand?.Split('-') is [_, var upper] ? upper : fixedCount;
         if (maxReplicas != "0") return;
 
-        const string problem = "its indices get no replica, so they fail the smoke test and halt every roll";
-        Add(Warnings, template, problem, "give them one");
+        const string problem = "this template's indices get no replica, so they would fail the smoke test and halt every roll";
+        Add(Warnings, template, problem, "set at least one replica");
     }
 
     private static string? PaidFeature(Definition definition)
@@ -187,7 +186,10 @@ internal sealed class Objections
         return policy.Any(leaf => leaf.Path.Contains(".actions.searchable_snapshot")) ? "searchable snapshots" : null;
     }
 
-    /// <summary>Kibana writes a grant of all fields into the roles that it makes, and that needs no licence.</summary>
+    /// <summary>
+    /// Returns whether the entry uses field or document level security. Granting all fields, as roles created in Kibana do, needs no
+    /// licence and does not count.
+    /// </summary>
     private static bool LimitsFieldsOrDocuments(JsonNode? rights)
     {
         if ($"{rights?["query"]}".Length > 0) return true;

@@ -4,7 +4,7 @@ using Quorum.Foundation;
 namespace Quorum.Declarations;
 
 /// <summary>
-/// Finds the body of a PUT in a file. People also paste the answer of a GET, or one entry of that answer.
+/// Extracts the PUT request body from a file. The file may also contain a pasted GET response, or one entry of such a response.
 /// </summary>
 internal static class PastedBody
 {
@@ -18,7 +18,7 @@ internal static class PastedBody
         var entries = Entries(kind, root);
         if (entries is not [JsonObject entry])
         {
-            var format = kind == Kind.Role ? "a roles.yml or the answer of a GET" : "the answer of a GET";
+            var format = kind == Kind.Role ? "a roles.yml or a GET response" : "a GET response";
             file.Refuse(root, $"this is {format} with {entries.Count} definitions", FolderListing.OneFileForEach(kind));
             return null;
         }
@@ -45,7 +45,7 @@ internal static class PastedBody
         return RefuseLegacy(kind, body, file) ? null : body;
     }
 
-    /// <returns>Whether it is a body for <c>PUT _template</c>.</returns>
+    /// <returns>True if the body is a legacy template, for <c>PUT _template</c>.</returns>
     public static bool RefuseLegacy(Kind kind, JsonObject body, SourceFile file)
     {
         if (kind != Kind.Template || body.ContainsKey("template")) return false;
@@ -55,14 +55,14 @@ internal static class PastedBody
             body,
             "this is a legacy template, for PUT _template",
             "rename order to priority, and move settings, mappings and aliases below \"template\"; "
-            + "an index then gets only one template");
+            + "note that only one index template applies to an index");
         return true;
     }
 
     private static Problem? ForeignFormat(JsonObject role)
     {
         if (role["elasticsearch"] is JsonObject || role["kibana"] is JsonArray)
-            return new("this role is in Kibana's format", "run GET /_security/role/NAME in that Kibana's Console, and paste the answer");
+            return new("this role is in Kibana's format", "run GET /_security/role/NAME in that Kibana's Console, and paste the response");
         if (!OnlyInOpenSearchRoles.Any(role.ContainsKey)) return null;
 
         return new("this role is in OpenSearch's format", "rewrite it with the fields cluster and indices, and Elasticsearch's privileges");
@@ -77,7 +77,7 @@ internal static class PastedBody
         return isKeyedByName ? [.. root.Select(pair => pair.Value)] : [root];
     }
 
-    /// <summary>Whether this is a definition under its name, and not a field of a body.</summary>
+    /// <summary>Returns whether the property is a complete definition keyed by its name, rather than a field of a definition.</summary>
     private static bool IsEntry(Kind kind, string name, JsonNode? value)
     {
         if (value is not JsonObject map) return false;

@@ -2,14 +2,14 @@ using Quorum.Settings;
 
 namespace Quorum.Declarations;
 
-/// <summary>Tells which profile a file such as <c>month.staging.json</c> is for.</summary>
+/// <summary>Determines which profile a file such as <c>month.staging.json</c> is for.</summary>
 /// <param name="Known">All profiles of the repository.</param>
-/// <param name="Given">The profiles of this run. A later one wins, as with the parameters files.</param>
+/// <param name="Given">The profiles of this run. Later profiles override earlier profiles, as with the parameters files.</param>
 internal sealed record ProfileNames(IReadOnlyList<string> Known, string[] Given)
 {
     public static readonly ProfileNames None = new([], []);
 
-    /// <summary>The usual names of environments. Those in one row mean the same.</summary>
+    /// <summary>Common environment names, in groups of synonyms.</summary>
     private static readonly string[][] Usual =
     [
         ["prod", "production", "prd", "live"], ["staging", "stage", "stg", "preprod"], ["dev", "development"], ["qa", "uat"],
@@ -33,7 +33,7 @@ internal sealed record ProfileNames(IReadOnlyList<string> Known, string[] Given)
         .Where(profile => name.EndsWith($".{profile}", StringComparison.OrdinalIgnoreCase))
         .MaxBy(profile => profile.Length);
 
-    /// <summary>Returns the profile that has another usual name for the same environment, or null.</summary>
+    /// <summary>Returns the profile whose name is a synonym of the word, such as "production" for "prod", or null.</summary>
     public string? LongOrShortFor(string word) => Known.FirstOrDefault(SameAs(word).Contains);
 
     /// <summary>Ranks the files of one definition by their profile. The file with the highest rank is used.</summary>

@@ -1,24 +1,24 @@
 namespace Quorum.Declarations;
 
 /// <summary>
-/// Records in the cluster's own settings what was last applied. Elasticsearch rewrites what it stores, so a file cannot
-/// be compared with the cluster. The file and the stored definition are each compared with their hash in the receipt.
+/// A record in the cluster settings of what Quorum last applied for one definition. Elasticsearch normalizes what it stores, so a file
+/// cannot be compared directly with the cluster. Instead, the receipt has one hash for the file and one for the stored definition.
 /// </summary>
-/// <param name="Made">False for something that was there before it had a file.</param>
+/// <param name="Made">True if Quorum created the definition, and false if the definition existed before it had a file.</param>
 /// <param name="Declared">The hash of the file's definition.</param>
 /// <param name="Stored">The hash of the definition as Elasticsearch stored it.</param>
 internal sealed record Receipt(Id Id, bool Made, string Declared = Receipt.Pending, string Stored = Receipt.Pending)
 {
     public const string Prefix = "cluster.metadata.quorum.", Pending = "-";
 
-    /// <summary>Stands in the place of the file's hash when the file is gone, and its definition had to stay.</summary>
+    /// <summary>Replaces the file's hash when the file was deleted but its definition had to stay in the cluster.</summary>
     public const string NoFile = "no-file";
 
     public string Text => $"{Id.Kind.Folder} {(Made ? "made" : "adopted")} {Declared} {Stored} {Id.Name}";
 
     /// <summary>
-    /// Returns the name of a receipt's setting. It has a hash, because a setting's name cannot hold every character
-    /// that a template's name can.
+    /// Returns the name of the cluster setting that stores a receipt. The name uses a hash, because template names allow characters that
+    /// setting names do not.
     /// </summary>
     public static string SettingOf(Id id) => Prefix + JsonTree.Hash($"{id.Kind.Folder}/{id.Name}");
 

@@ -3,7 +3,7 @@ using Quorum.Declarations.Known;
 
 namespace Quorum.Declarations;
 
-/// <summary>Finds the changes after which the cluster deletes documents or snapshots sooner.</summary>
+/// <summary>Finds changes that would make the cluster delete documents or snapshots sooner.</summary>
 internal static class Retention
 {
     private const double ForEver = double.PositiveInfinity;
@@ -11,12 +11,12 @@ internal static class Retention
     private const string DeleteAge = "policy.phases.delete.min_age";
     private const string PolicyName = "template.settings.lifecycle.name";
 
-    /// <summary>The values of which a smaller one keeps less, each with what holds when it is left out.</summary>
+    /// <summary>The fields for which a lower value retains less data, each with the value that is assumed if it is omitted.</summary>
     private static readonly Dictionary<string, double> Limits = new()
     {
         [DeleteAge] = 0,
 
-        // The delete phase counts from the rollover.
+        // The delete phase's min_age counts from the rollover, so an earlier rollover deletes data sooner.
         ["policy.phases.hot.actions.rollover.max_age"] = 0,
         ["retention.expire_after"] = ForEver,
         ["retention.max_count"] = ForEver,
@@ -28,15 +28,15 @@ internal static class Retention
         ["data_streams.lifecycle.retention.max"] = ForEver,
     };
 
-    /// <param name="present">All that the cluster has. A template takes its retention from its components too.</param>
-    /// <param name="future">All that it will have.</param>
-    /// <returns>A line for each value that would keep less. It completes "a deployment would".</returns>
+    /// <param name="present">All current definitions. They are needed because a template inherits retention from its components.</param>
+    /// <param name="future">All definitions after the deployment.</param>
+    /// <returns>A phrase for each value that would retain less data, worded to follow "a deployment would".</returns>
     public static IEnumerable<string> Cuts(
         Change change, IReadOnlyDictionary<Id, Definition> present, IReadOnlyDictionary<Id, Definition> future)
     {
         if (!change.Acts || change.Wanted is null) return [];
 
-        // A policy that the cluster will have is known. If it deletes nothing, a template that names it keeps as much as before.
+        // Switching a template to a lifecycle policy that deletes nothing does not shorten retention.
         var after = ValuesOf(change.Wanted, future);
         var policy = future.GetValueOrDefault(new(Kind.Ilm, after.GetValueOrDefault(PolicyName, "")));
         if (policy is not null && !Deletes(JsonTree.Flat(policy.Body))) after.Remove(PolicyName);
@@ -44,15 +44,15 @@ internal static class Retention
         return Cuts(change.Id, change.Stored is null ? null : ValuesOf(change.Stored, present), after);
     }
 
-    /// <param name="before">The definition's values by their paths, or null when it is new.</param>
+    /// <param name="before">The definition's previous values, keyed by path, or null if the definition is new.</param>
     /// <inheritdoc cref="Cuts(Change, IReadOnlyDictionary{Id, Definition}, IReadOnlyDictionary{Id, Definition})"/>
     public static IEnumerable<string> Cuts(Id id, Dictionary<string, string>? before, Dictionary<string, string> after)
     {
-        // A new lifecycle policy deletes nothing until a template names it, and that template is judged.
+        // A new lifecycle policy deletes nothing until a template uses it, and that template is checked separately.
         if (id.Kind == Kind.Ilm && (before is null || !Deletes(after))) return [];
         if (id.Kind == Kind.Ilm && !Deletes(before!)) return [$"let {id} delete indices after {after.GetValueOrDefault(DeleteAge, "0d")}"];
 
-        // A setting has a default, so it is never new.
+        // A setting never counts as new, because its default applied before.
         var isNew = before is null && id.Kind != Kind.Setting;
         return
             from path in Limits.Keys.Append(PolicyName)
@@ -69,7 +69,7 @@ internal static class Retention
         if (definition.Id.Kind == Kind.Setting)
             return JsonTree.Flat(new JsonObject { [definition.Id.Name] = definition.Body.DeepClone() });
 
-        // A later component wins over an earlier one, and the template wins over all.
+        // Later components override earlier components, and the template overrides them all.
         var names = definition.Body["composed_of"] as JsonArray ?? [];
         var components = names.Select(name => all.GetValueOrDefault(new(Kind.Component, $"{name}"))).OfType<Definition>();
         var values = new Dictionary<string, string>();
@@ -81,7 +81,10 @@ internal static class Retention
     private static bool Deletes(Dictionary<string, string> policy) =>
         policy.Keys.Any(path => path.StartsWith(DeleteAction, StringComparison.Ordinal));
 
-    /// <summary>Any other lifecycle policy counts, because its name does not tell how long it keeps an index.</summary>
+    /// <summary>
+    /// Returns whether the new value retains less data. Any switch to another lifecycle policy counts, because a policy's name does not
+    /// reveal its retention.
+    /// </summary>
     private static bool KeepsLess(string path, string? old, string? next) => path == PolicyName
         ? next is { Length: > 0 } && next != old
         : Amount(next, Limits[path]) < Amount(old, Limits[path]);

@@ -4,7 +4,7 @@ using Quorum.Declarations.Checks;
 
 namespace Quorum.Declarations;
 
-/// <summary>Finds what is wrong with a definition, as far as that can be told without a cluster.</summary>
+/// <summary>Validates a definition as far as possible without a cluster.</summary>
 internal sealed partial class Review(SourceFile file, Version version)
 {
     public const string WouldBeShown = "refers to a secret, which Elasticsearch would store and show as plain text";
@@ -55,9 +55,9 @@ internal sealed partial class Review(SourceFile file, Version version)
     {
         var isTemplate = id.Kind == Kind.Template || id.Kind == Kind.Component;
         if (id.Name.StartsWith('.'))
-            file.Refuse(body, "names that begin with a dot are Elasticsearch's own", "choose another name");
+            file.Refuse(body, "names that begin with a dot are reserved for Elasticsearch", "choose another name");
         else if (!Name().IsMatch(id.Name))
-            file.Refuse(body, $"{id} has no valid name", "use up to 100 letters, digits and . _ - @");
+            file.Refuse(body, $"{id} has an invalid name", "use up to 100 letters, digits and . _ - @");
         else if (isTemplate && id.Name.Any(char.IsUpper))
             file.Refuse(body, "a template's name must be in lower case", $"name it {id.Name.ToLowerInvariant()}");
 
@@ -67,7 +67,7 @@ internal sealed partial class Review(SourceFile file, Version version)
     private void CheckPriority(JsonNode priority)
     {
         if (!ulong.TryParse($"{priority}", out _))
-            file.Refuse(priority, "priority is not a whole number from 0", "write one such as 200");
+            file.Refuse(priority, "priority is not a whole number of at least 0", "write a value such as 200");
     }
 
     private void CheckPatterns(Definition definition)
@@ -75,7 +75,7 @@ internal sealed partial class Review(SourceFile file, Version version)
         if (!definition.Matches("quorum-")) return;
 
         var patterns = definition.Body["index_patterns"];
-        file.Refuse(patterns, "the pattern also matches the indices quorum-*, which prove a roll", "narrow it");
+        file.Refuse(patterns, "the pattern also matches the indices quorum-*, which Quorum uses to verify a roll", "narrow the pattern");
     }
 
     private void CheckSecret(string path, JsonNode? value)
@@ -86,7 +86,7 @@ internal sealed partial class Review(SourceFile file, Version version)
             return;
         }
 
-        // Inside a list, such as a pipeline's processors, these names are fields of documents or keys of a table.
+        // Inside a list, such as a pipeline's processors, a name like "password" is a document field or a lookup key, not a secret.
         var isInList = path.Contains('[');
         var hasSecretName = path.Split('.')[^1] is "password" or "secret_key" or "api_key";
         if (value is JsonValue && hasSecretName && !isInList)

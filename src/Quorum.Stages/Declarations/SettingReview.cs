@@ -12,7 +12,7 @@ internal sealed class SettingReview(SourceFile file, Version version)
     private const string Persistent = "persistent.", Allocation = "cluster.routing.allocation";
     private const string InTheImage = "set it in images/elasticsearch/config/elasticsearch.yml";
 
-    /// <summary>These are static in every version, also where they come from a module that has no list.</summary>
+    /// <summary>Settings that are static in every version, including settings of modules that Quorum has no list for.</summary>
     private const string AlwaysStatic = "node.* path.* bootstrap.* discovery.seed_* thread_pool.* cluster.name "
         + "network.host http.port http.max_* http.cors.* xpack.security.enabled xpack.security.*.ssl.* "
         + "xpack.security.authc.realms.*.order xpack.ml.enabled xpack.watcher.enabled s3.client.* reindex.remote.*";
@@ -25,18 +25,19 @@ internal sealed class SettingReview(SourceFile file, Version version)
         ($"{Allocation}.enable {Allocation}.exclude.* {Allocation}.include.* {Allocation}.require.* "
             + $"{Allocation}.awareness.* cluster.routing.rebalance.enable cluster.auto_shrink_voting_configuration "
             + $"{Receipt.Prefix}*",
-            new("is managed by the roll", "delete it")),
-        ($"cluster.blocks.* {Allocation}.disk.threshold_enabled", new("is for emergencies", "delete it")),
+            new("is managed by Quorum during rolls", "delete it")),
+        ($"cluster.blocks.* {Allocation}.disk.threshold_enabled", new("is for emergencies only, and cannot be declared", "delete it")),
         ("*password *secret_key *access_key *_token *.credentials *.secure_* *.Authorization",
             new("is a secret", $"keep it in SSM as a secure setting: {Advice.Docs("secrets")}")),
-        ("index.*", new("is a setting of indices", "move it to an index template")),
+        ("index.*", new("is an index setting", "move it to an index template")),
     ];
 
     private readonly KnownSettings _known = KnownSettings.For(version.Major, version.Minor);
     private readonly ChangeableSettings _changeable = ChangeableSettings.For(version);
 
     /// <summary>
-    /// Whether the lists are those of this minor version. A patch may add a setting, but changes none.
+    /// Whether Quorum has settings lists for this exact minor version. A patch release may add settings, but does not change existing
+    /// settings.
     /// </summary>
     private bool HasOwnLists => _changeable.List.DistanceTo(version) == 0;
 
@@ -56,7 +57,7 @@ internal sealed class SettingReview(SourceFile file, Version version)
     private static bool IsOneOf(string patterns, string name) =>
         patterns.Split(' ').Any(pattern => FileSystemName.MatchesSimpleExpression(pattern, name));
 
-    /// <summary>Returns what Quorum objects to, whatever the version.</summary>
+    /// <summary>Returns a problem if Quorum does not allow the setting in any Elasticsearch version.</summary>
     private static Problem? ProblemWith(string name, JsonNode? value)
     {
         if (name == $"{Allocation}.disk.threshold_enabled" && $"{value}" == "true") return null;
@@ -72,7 +73,7 @@ internal sealed class SettingReview(SourceFile file, Version version)
         return new(Review.WouldBeShown, $"keep it as a secure setting: {Advice.Docs("secrets")}");
     }
 
-    /// <summary>Returns what Elasticsearch is certain to refuse, and warns of what it may refuse.</summary>
+    /// <summary>Returns a problem if Elasticsearch is certain to reject the setting, and adds a warning if it might.</summary>
     private Problem? Judge(string name, JsonNode value)
     {
         var form = _changeable.Find(name);
@@ -86,20 +87,24 @@ internal sealed class SettingReview(SourceFile file, Version version)
         var isCertain = HasOwnLists || (!isEverChangeable && version < ChangeableSettings.Newest);
         if (isCertain) return Static;
 
-        file.Warn(value, $"{name} {Static.What} in Elasticsearch {_known.Version}", $"if yours agrees, {InTheImage}");
+        file.Warn(
+            value, $"{name} {Static.What} in Elasticsearch {_known.Version}", $"if the same is true of your version, {InTheImage}");
         return null;
     }
 
-    /// <summary>Most modules have no list. Deploy lets a node try their settings before the roll.</summary>
+    /// <summary>
+    /// Checks a setting of an Elasticsearch module. Quorum has no settings list for most modules, so Deploy also tests such settings on a
+    /// node before the roll.
+    /// </summary>
     private Problem? JudgeOfModule(string name)
     {
         var meant = _changeable.Meant(name);
-        if (meant is not null) return new($"is no setting of Elasticsearch {version}", $"did you mean {meant}?");
+        if (meant is not null) return new($"is not a setting of Elasticsearch {version}", $"did you mean {meant}?");
 
         var isListed = _changeable.List.IsCompleteFor(version) && _changeable.CoversSecurity;
         if (!isListed || !ChangeableSettings.IsOfSecurity(name)) return null;
 
-        return new("is no setting that can change while a node runs", $"check its spelling, or {InTheImage}");
+        return new("is not a dynamic setting", $"check its spelling, or {InTheImage}");
     }
 
     private Problem? JudgeValue(string name, JsonNode value, SettingForm form)
@@ -118,12 +123,12 @@ internal sealed class SettingReview(SourceFile file, Version version)
         var isRemoved = version > list.Version && _known.HasDropped(name);
         if (!list.IsCompleteFor(version) && !isRemoved && !_known.IsMisspelt(name))
         {
-            var doubt = $"{name} is not in Quorum's list of settings, which is that of Elasticsearch {list.Version}";
-            file.Warn(value, doubt, $"check that {version} has it");
+            var doubt = $"{name} is not in Quorum's list of settings, which comes from Elasticsearch {list.Version}";
+            file.Warn(value, doubt, $"check that Elasticsearch {version} has this setting");
             return null;
         }
 
-        var unknown = $"is no setting of Elasticsearch {version}";
+        var unknown = $"is not a setting of Elasticsearch {version}";
         var nearest = _known.Nearest(name);
         return nearest is null ? new(unknown, "delete it") : new(unknown, $"did you mean {nearest}?");
     }

@@ -11,7 +11,7 @@ namespace Quorum.Declarations;
 /// <summary>Reads a file of <c>cluster/</c>, and remembers the line of each value.</summary>
 internal sealed class SourceFile(TextFile file, Findings findings)
 {
-    private const string WriteOrDelete = "write what it declares; to remove that from the cluster, delete the file";
+    private const string WriteOrDelete = "add the definition, or delete the file to remove the definition from the cluster";
     private const string QuoteIt = "put the value in quotes";
 
     private readonly Dictionary<JsonNode, int> _lines = [];
@@ -31,13 +31,13 @@ internal sealed class SourceFile(TextFile file, Findings findings)
         var isYaml = Path.GetExtension(file.Path).ToLowerInvariant() is ".yml" or ".yaml";
         var root = isYaml ? ReadYaml() : ReadJson();
         if (!IsRefused && root is not JsonObject)
-            Refuse(root, "the file holds no object", "write the body of the request");
+            Refuse(root, "the file does not contain an object", "write the body of the Elasticsearch PUT request");
 
         return IsRefused ? null : (JsonObject?)root;
     }
 
-    /// <summary>Refuses a part of a text that may span many lines. The line is that of the part, where the file shows it.</summary>
-    /// <param name="earlier">How often the same part stands in the text before.</param>
+    /// <summary>Reports an error in a substring of a multi-line value, at the substring's own line if that line can be found.</summary>
+    /// <param name="earlier">The number of earlier occurrences of the substring in the value.</param>
     public void RefusePart(JsonNode text, string part, int earlier, string problem, Remedy remedy)
     {
         var lines = file.Lines.Skip(LineOf(text)!.Value - 1)
@@ -45,7 +45,7 @@ internal sealed class SourceFile(TextFile file, Findings findings)
         RefuseLine(lines.ElementAtOrDefault(earlier) ?? LineOf(text), problem, remedy);
     }
 
-    /// <summary>Makes the body of a request from synonym rules in Solr's format, or from a search template.</summary>
+    /// <summary>Builds a request body from synonym rules in Solr format, or from a search template.</summary>
     /// <returns>Null when the file is refused.</returns>
     public JsonObject? ReadPlain(Kind kind)
     {
@@ -64,7 +64,7 @@ internal sealed class SourceFile(TextFile file, Findings findings)
         return new() { ["synonyms_set"] = new JsonArray([.. rules]) };
     }
 
-    /// <summary>A value that was added after the reading has the line of what holds it.</summary>
+    /// <summary>Returns a value's line number. A value that was added after parsing gets its parent's line.</summary>
     private int? LineOf(JsonNode? node)
     {
         if (node is null) return null;
@@ -118,9 +118,9 @@ internal sealed class SourceFile(TextFile file, Findings findings)
         JsonNode? root = null;
         while (!IsRefused && parser.TryConsume<DocumentStart>(out var document))
         {
-            // A line of dashes above or below the text begins an empty document, which is allowed.
+            // A --- line before or after the content starts an empty YAML document, which is allowed.
             if (root is null || IsAtEmptyValue(parser)) root = ReadYamlValue(parser) ?? root;
-            else RefuseLine(document.Start.Line, "a second document begins", "keep one in each file");
+            else RefuseLine(document.Start.Line, "a second YAML document begins here", "keep one document in each file");
 
             parser.TryConsume<DocumentEnd>(out _);
         }
@@ -142,7 +142,7 @@ internal sealed class SourceFile(TextFile file, Findings findings)
                 return At(line, value);
             case NodeEvent node when HasUnusableTag(node):
                 RefuseLine(
-                    line, "a value that begins with ! has a tag, and this one is unknown or does not fit", QuoteIt);
+                    line, "YAML reads a leading ! as a tag, and this tag is unknown or does not match the value", QuoteIt);
                 return null;
             case MappingStart:
                 return At(line, ReadYamlMapping(parser));
@@ -151,11 +151,11 @@ internal sealed class SourceFile(TextFile file, Findings findings)
             case AnchorAlias:
                 RefuseLine(
                     line,
-                    "aliases are not supported",
+                    "YAML aliases are not supported",
                     "write the value out; put a pattern that begins with * in quotes");
                 return null;
             default:
-                RefuseLine(line, "JSON has no such value", QuoteIt);
+                RefuseLine(line, "this value cannot be converted to JSON", QuoteIt);
                 return null;
         }
     }
@@ -164,7 +164,7 @@ internal sealed class SourceFile(TextFile file, Findings findings)
         !node.Tag.IsEmpty && node.Tag.Value is not (YamlScalar.TagPrefix + "map" or YamlScalar.TagPrefix + "seq");
 
     private void WarnOfLeadingZeros(long line) =>
-        findings.Warn(file.Path, (int)line, "a number loses its leading zeros", $"delete them, or {QuoteIt}");
+        findings.Warn(file.Path, (int)line, "this value is read as a number, and loses its leading zeros", $"delete them, or {QuoteIt}");
 
     private JsonObject ReadYamlMapping(IParser parser)
     {
@@ -174,7 +174,7 @@ internal sealed class SourceFile(TextFile file, Findings findings)
 
         if (IsRefused || parser.TryConsume<MappingEnd>(out _)) return map;
 
-        RefuseLine(parser.Current?.Start.Line, "a name is not plain text", "put values such as {{field}} in quotes");
+        RefuseLine(parser.Current?.Start.Line, "a YAML key is not plain text", "put values such as {{field}} in quotes");
         return map;
     }
 

@@ -2,7 +2,7 @@ using Quorum.Declarations.Simulation;
 
 namespace Quorum.Declarations;
 
-/// <summary>Orders changes into steps. A step is what one request changes.</summary>
+/// <summary>Groups changes into ordered steps. Each step is applied with one request.</summary>
 internal static class Steps
 {
     /// <summary>
@@ -15,9 +15,9 @@ internal static class Steps
         .ToList();
 
     /// <summary>
-    /// Elasticsearch checks a component against the templates that it has, so a component and a template that change
-    /// together may fit in neither order. In these steps each such template first gets its new components written into
-    /// it, and refers to them again once they are in place. A new index gets a whole template at every moment.
+    /// Returns steps for changing a template and its components together. Elasticsearch validates each against the stored version of the
+    /// other, so both orders can fail. These steps first inline the new components into the template, then update the components, and then
+    /// restore the references. New indices get a complete template throughout.
     /// </summary>
     /// <returns>Null if no declared template uses a component that changes.</returns>
     public static List<Change[]>? Bridged(List<Change[]> steps, ChangeSet set)

@@ -12,7 +12,7 @@ internal static class StoredScripts
            select (new Id(Kind.Script, $"{leaf.Value}"), leaf.Value!.Parent!.AsObject()),
     ];
 
-    /// <summary>Writes the scripts into a copy of the pipeline, so that a node can judge it before it has them.</summary>
+    /// <summary>Inlines stored scripts into a copy of the pipeline, so that it can be validated before the scripts are stored.</summary>
     public static JsonNode Inlined(Definition pipeline, IEnumerable<Definition> scripts)
     {
         var body = pipeline.Body.DeepClone();

@@ -12,7 +12,7 @@ internal static partial class YamlScalar
 {
     public const string TagPrefix = "tag:yaml.org,2002:";
 
-    /// <returns>False when JSON has no such value, or when its tag is unknown or does not fit.</returns>
+    /// <returns>False if the value cannot be converted to JSON, or if its tag is unknown or does not match the value.</returns>
     public static bool TryRead(Scalar scalar, out JsonNode? value)
     {
         var tag = scalar.Tag.IsEmpty ? null : scalar.Tag.Value;
@@ -29,7 +29,9 @@ internal static partial class YamlScalar
         return Fits(tag, value?.GetValueKind());
     }
 
-    /// <summary>Finds a value such as 010, which is ten here, eight in YAML 1.1, and often meant as text.</summary>
+    /// <summary>
+    /// Detects an ambiguous value such as 010. Quorum reads it as ten, YAML 1.1 reads it as eight, and the author often means a string.
+    /// </summary>
     public static bool HasLeadingZero(Scalar scalar) =>
         scalar is { Style: ScalarStyle.Plain, Tag.IsEmpty: true, Value: ['0', _, ..] }
         && scalar.Value.All(char.IsAsciiDigit);

@@ -13,17 +13,17 @@ using Quorum.Verification;
 namespace Quorum.Deploy;
 
 /// <summary>
-/// Builds the image, unless the registry has this content already: its tag is a hash of what goes into it. The image
-/// stays on this machine until PushToEcr.
+/// Builds the image, unless the registry already has its tag, which is a hash of the build inputs. The image stays on this machine until
+/// PushToEcr runs.
 /// </summary>
-/// <param name="Confirm">The cluster's name. It allows removals from a checkout that is behind.</param>
+/// <param name="Confirm">The cluster's name, as confirmation that an out-of-date checkout may remove what was deployed.</param>
 internal sealed record BuildImageCommand(string? Confirm = null) : Command
 {
     /// <summary>The label with the content tag. It identifies an image that an interrupted run left behind.</summary>
     public const string TagLabel = "org.quorum.content-tag";
 
     private const string OciLabel = "org.opencontainers.image.";
-    private const string InRegistry = "the registry has this content";
+    private const string InRegistry = "the registry already has this image";
 
     /// <param name="digest">The image's digest, if the registry has it.</param>
     /// <returns>Warnings for the outcome.</returns>
@@ -31,20 +31,20 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
 
     public override Effect Effect => Effect.ChangesThisMachine;
 
-    /// <summary>The run goes on to the cluster, so this first stage also refuses its removals.</summary>
+    /// <summary>Whether later stages of this run change the cluster. If so, this stage already checks for unconfirmed removals.</summary>
     public bool LeadsToTheCluster { get; init; }
 
-    /// <summary>The run skips <c>ProvisionInfra</c>, so it removes nothing of the stack.</summary>
+    /// <summary>Whether the run skips <c>ProvisionInfra</c>, and therefore removes no resources from the stack.</summary>
     public bool SkipsTheStack { get; init; }
 
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {
-        // The first stage refuses a wrong cluster/ too, before anything is pushed or provisioned.
+        // Validate cluster/ in this first stage, before anything is pushed or provisioned.
         var guarded = Guarded(run, isPreview: false);
         var declarations = guarded.Declarations;
         await AllGuards.RequireAsync(guarded, Before.Build);
 
-        // A person hears at once that a deployment goes back, while there is still time to stop it.
+        // Report immediately that this deployment reverts deployed commits, while the user can still stop it.
         if (guarded.Removals is { } removals && await removals.WayBackAsync(run.Cancellation) is { } wayBack)
             run.Output.Say($"This deployment {RemovalGuard.GoesBack} {wayBack}.");
 
@@ -74,7 +74,7 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
         Removals = LeadsToTheCluster ? new(run.Context, Confirm) { IsPreview = isPreview, SkipsTheStack = SkipsTheStack } : null,
     };
 
-    /// <summary>Says what the deployment changes, and refuses one that would bring back all that was rolled back.</summary>
+    /// <summary>Prints what the deployment changes, and refuses a deployment that would reapply everything that was rolled back.</summary>
     private async Task<StageOutcome> AnnounceAsync(CommandRun run, string tag, StageOutcome outcome)
     {
         var next = await NextDeployment.ReadAsync(run.Context, tag, run.Cancellation);
@@ -107,7 +107,7 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
     {
         using var input = await planned.ReadAsync(planned.Settings.Cloud == CloudKind.Aws, run.Cancellation);
         var image = input.Image;
-        run.Progress.Report(new("tag", image.Tag, null, $"{image.Context.Entries.Count} entries"));
+        run.Progress.Report(new("tag", image.Tag, null, $"{image.Context.Entries.Count} entries in the build context"));
 
         var digest = await planned.DigestAsync(image.Tag, run.Cancellation);
         var warnings = check is null ? [] : await check(digest);
@@ -153,7 +153,7 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
         var steps = new List<BuildStep>();
         foreach (var part in input.Image.Parts)
         {
-            // An interrupted run may have pushed or built one platform. Only the content tag says that all are there.
+            // Skip a platform that an interrupted run already built or pushed. The overall tag exists only once all platforms are pushed.
             if (await planned.DigestAsync(part.Tag, run.Cancellation) is not null) continue;
             if (await IsOnEngineAsync(engine, part, input.Image.Tag, run.Cancellation)) continue;
 
@@ -161,10 +161,10 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
         }
 
         if (steps.Count == 0)
-            return StageOutcome.Unchanged(Name, "the engine has this image from an earlier run", facts);
+            return StageOutcome.Unchanged(Name, "Docker already has this image from an earlier run", facts);
 
         var cached = steps.Count(step => step.Cached);
-        return StageOutcome.Changed(Name, $"built in {steps.Count} steps, {cached} from the engine's cache", facts);
+        return StageOutcome.Changed(Name, $"built in {steps.Count} steps, {cached} from Docker's cache", facts);
     }
 
     private static async Task<bool> IsOnEngineAsync(
@@ -172,7 +172,7 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
     {
         try
         {
-            // A build that was refused for its platform has left its image behind, too.
+            // Check the architecture too, because a build that was rejected for having the wrong platform also leaves an image behind.
             var left = await engine.Client.Images.InspectImageAsync(part.Name, cancellation);
             return left.Config?.Labels?[TagLabel] == tag && left.Architecture == part.Architecture;
         }

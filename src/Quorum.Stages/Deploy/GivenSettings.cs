@@ -8,12 +8,11 @@ using Quorum.Stack.Graph;
 
 namespace Quorum.Pipeline;
 
-/// <summary>Turns what a run was given into checked settings.</summary>
+/// <summary>Converts a run's parameters into validated settings.</summary>
 public static class GivenSettings
 {
-    /// <exception cref="StageException">
-    /// Values are wrong, or a file that they refer to is. The message says where each value was given.
-    /// </exception>
+    /// <exception cref="StageException">A value, or a file that it refers to, is invalid. The message states where each value was
+    /// set.</exception>
     public static QuorumSettings Read(BuildInput input)
     {
         try
@@ -37,7 +36,7 @@ public static class GivenSettings
     /// <summary>Returns the JSON schema of the build's parameters files.</summary>
     public static string Schema(BuildShape build) => ParameterSchema.Of(build, SkippableRules.Names);
 
-    /// <summary>Warns of files of the repository that are valid but not used, and of consent that stands in one.</summary>
+    /// <summary>Warns about repository files that are valid but unused, and about safety overrides that are saved in a file.</summary>
     /// <exception cref="StageException">A file is damaged.</exception>
     public static IEnumerable<string> Warnings(QuorumSettings settings)
     {
@@ -51,18 +50,17 @@ public static class GivenSettings
         settings.Consent.InFiles.Concat(SecondLocalFile(settings)).Concat(PulumiVariables.Warnings(settings));
 
     /// <summary>
-    /// Warns of the checkout's slots, only in a run that deploys. Other commands describe the deployed cluster, whose slots may differ.
+    /// Returns warnings about the slots that the checkout configures, but only if the run deploys. Other commands describe the deployed
+    /// cluster, whose slots may differ.
     /// </summary>
     internal static IEnumerable<string> OfTheSlots(QuorumSettings settings, IEnumerable<Command> commands) =>
         commands.Any(command => command.DeploysAs is not null) ? TierOverlap.Warnings(settings.Infra.Slots) : [];
 
-    /// <summary>Returns the values that change no slot, because every node group has its own.</summary>
+    /// <summary>Returns the settings that have no effect because every node group overrides them.</summary>
     internal static IEnumerable<InputProblem> WithoutEffect(QuorumSettings settings, BuildInput input) =>
         GroupDefault.Warnings(settings.Infra, input);
 
-    /// <summary>
-    /// Returns the reader's problems and those of the values that it could read, so that people get them all at once.
-    /// </summary>
+    /// <summary>Returns the parsing errors together with the validation errors, so that the user sees all problems at once.</summary>
     public static IReadOnlyList<InputProblem> AllProblems(BuildInput input)
     {
         try
@@ -74,7 +72,7 @@ public static class GivenSettings
         {
             var found = (error as InputException)?.Problems ?? [];
 
-            // Missing values are not reported, because the reader may have failed to read them.
+            // Do not report missing values, because they may be missing only as a result of a parsing error.
             var more = found
                 .Where(problem => problem.Place is not null && problem.Value.Length > 0)
                 .Where(problem => input.Problems.All(told => told.Parameter != problem.Parameter));
@@ -95,7 +93,7 @@ public static class GivenSettings
     {
         if (name != InfraOptions.Parameter) return input.Text(name);
 
-        // The sources are merged, because a single option on the command line must not drop the profile's others.
+        // Merge the sources, so that setting one option on the command line does not discard the profile's other options.
         var generalFirst = input.Of(name).Reverse().Select(value => value.Text);
         var allowed = input.Text("Allow");
         var allowPair = string.IsNullOrEmpty(allowed) ? null : $"allow={allowed}";

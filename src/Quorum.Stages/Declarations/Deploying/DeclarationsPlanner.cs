@@ -124,6 +124,6 @@ internal sealed class DeclarationsPlanner(QuorumSettings settings, IReadOnlyList
         var certain = refusals.FindAll(refusal => !outlook.MayCure(refusal));
         if (certain.Count > 0) throw ClusterFolder.Refused(certain);
 
-        return refusals.Select(refusal => Problem.Warning($"this deployment may fix the following error from the running nodes: {refusal}"));
+        return refusals.Select(refusal => Problem.Warning($"this deployment may fix this error from the running nodes: {refusal}"));
     }
 }

@@ -3,7 +3,7 @@ using Quorum.Foundation;
 
 namespace Quorum.Declarations.Fit;
 
-/// <summary>Follows an index through the phases of its lifecycle policy. Its misfits are warnings.</summary>
+/// <summary>Checks that an index can pass through every phase of its lifecycle policy. All problems found here are warnings.</summary>
 internal sealed class Lifecycle(Definition policy)
 {
     public const string NameSetting = "index.lifecycle.name";
@@ -23,7 +23,7 @@ internal sealed class Lifecycle(Definition policy)
 
     private bool Deletes => Actions("delete")?["delete"] is not null;
 
-    /// <summary>Returns the first phase's misfit, because an index does not get past that phase.</summary>
+    /// <summary>Returns the problem of the earliest phase that has one, because an index never gets past that phase.</summary>
     public Misfit? InPhases(NewIndex index, Placement placement)
     {
         foreach (var (phase, tiers) in Phases)
@@ -38,14 +38,16 @@ internal sealed class Lifecycle(Definition policy)
             var misfit = placement.Against(index);
             if (misfit is null) continue;
 
-            var problem = $"in the phase {phase}, {misfit.What}, so an index waits there for ever";
+            var problem = $"in the phase {phase}, {misfit.What}, so an index would be stuck in that phase";
             return new(policy, problem, misfit.Remedy);
         }
 
         return null;
     }
 
-    /// <summary>A mounted snapshot needs no replica, because the repository is its second copy.</summary>
+    /// <summary>
+    /// Warns if a phase sets the replicas to 0. A searchable snapshot needs no replica, because the repository is its second copy.
+    /// </summary>
     public Misfit? WithoutReplicas()
     {
         var unmounted = Phases.Select(phase => phase.Name)
@@ -53,12 +55,12 @@ internal sealed class Lifecycle(Definition policy)
         var phase = unmounted.FirstOrDefault(each => $"{Allocate(Actions(each))?["number_of_replicas"]}" == "0");
         if (phase is null) return null;
 
-        var problem = $"the phase {phase} takes the replicas away, so its indices fail the smoke test "
+        var problem = $"the phase {phase} removes all replicas, so its indices would fail the smoke test "
             + "and halt every roll";
-        return new(policy, problem, "leave them one");
+        return new(policy, problem, "keep at least one replica");
     }
 
-    /// <summary>Holds the policy's rollover against the index template that names the policy.</summary>
+    /// <summary>Checks that the policy's rollover is compatible with an index template that uses the policy.</summary>
     public Misfit? AgainstRollover(NewIndex index)
     {
         if (index.IsOfADataStream) return Deletes && !RollsOver ? NeverRolled(index) : null;
@@ -69,8 +71,8 @@ internal sealed class Lifecycle(Definition policy)
         {
             return new(
                 index.Template,
-                $"{policy.Id} rolls over, but these indices have neither a data stream nor {AliasSetting}; "
-                    + "the policy stops with an error, and deletes nothing",
+                $"{policy.Id} rolls over, but the template's indices have neither a data stream nor {AliasSetting}; "
+                    + "the policy would stop with an error, and delete nothing",
                 $"add \"data_stream\": {{}}, or set {AliasSetting}, or delete the rollover");
         }
 
@@ -79,9 +81,9 @@ internal sealed class Lifecycle(Definition policy)
 
         return new(
             giver,
-            $"every new index gets the rollover alias {alias.Value} from here, and then Elasticsearch "
+            $"this template gives every new index the rollover alias {alias.Value}, so Elasticsearch "
                 + "refuses to roll over",
-            "delete it here, and give it only to the first index");
+            "delete the alias from the template, and add it only to the first index");
     }
 
     private static bool GivesAlias(Definition template, string alias) =>
@@ -89,8 +91,8 @@ internal sealed class Lifecycle(Definition policy)
 
     private Misfit NeverRolled(NewIndex index) => new(
         index.Template,
-        $"{policy.Id} has no rollover, so it can never delete the one index of such a data stream",
-        "add a rollover to its hot phase");
+        $"{policy.Id} has no rollover, so a data stream from this template keeps a single index, which can never be deleted",
+        "add a rollover to the policy's hot phase");
 
     private Misfit? Unshrinkable(NewIndex index, JsonObject? shrink, string phase)
     {
@@ -100,7 +102,7 @@ internal sealed class Lifecycle(Definition policy)
 
         var before = Words.Count(index.Shards, "shard");
         var problem = $"the phase {phase} cannot shrink the {before} of {index.Template.Id} to {shards}";
-        return new(policy, problem, $"choose a number that divides {index.Shards}");
+        return new(policy, problem, $"choose a number of shards that is a factor of {index.Shards}");
     }
 
     /// <summary>Returns the index settings that the actions of one phase write.</summary>

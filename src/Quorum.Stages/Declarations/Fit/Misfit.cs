@@ -2,7 +2,7 @@ using Quorum.Foundation;
 
 namespace Quorum.Declarations.Fit;
 
-/// <summary>Something that Elasticsearch accepts, but that does harm on this cluster.</summary>
+/// <summary>A configuration that Elasticsearch accepts but that would cause harm on this cluster.</summary>
 /// <param name="In">The definition to change.</param>
 /// <param name="IsRefused">False for a warning.</param>
 internal sealed record Misfit(Definition In, string What, Remedy Remedy, bool IsRefused = false) : Problem(What, Remedy)

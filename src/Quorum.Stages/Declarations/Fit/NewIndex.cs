@@ -3,14 +3,14 @@ using System.Text.Json.Nodes;
 
 namespace Quorum.Declarations.Fit;
 
-/// <summary>One setting of an index, and the definition that gives it.</summary>
-/// <param name="Value">A list is joined by commas. An empty text takes an earlier value back.</param>
+/// <summary>One index setting, and the definition that sets it.</summary>
+/// <param name="Value">The value, with list items joined by commas. An empty string unsets an earlier value.</param>
 internal sealed record GivenSetting(string Name, string Value, Definition From)
 {
     public override string ToString() => $"{Name}={Value}";
 }
 
-/// <summary>The settings that an index gets from a template and its components. A later one wins.</summary>
+/// <summary>The settings that a new index gets from a template and its components. Later values override earlier values.</summary>
 internal sealed class NewIndex
 {
     private const string Index = "index.";
@@ -32,7 +32,7 @@ internal sealed class NewIndex
 
     public int Shards => Number("index.number_of_shards") ?? 1;
 
-    /// <summary>The fewest copies of a shard, the primary included, with which the index is green.</summary>
+    /// <summary>The minimum number of copies per shard, including the primary, that the index needs to be green.</summary>
     public int Copies
     {
         get

@@ -6,17 +6,19 @@ using Quorum.Rollout.Observing;
 namespace Quorum.Declarations.Fit;
 
 /// <summary>Works out whether the planned nodes have room for every copy of an index.</summary>
-/// <param name="clusterLimit">The cluster's own limit of shards on a node, if <c>cluster/</c> sets one.</param>
+/// <param name="clusterLimit">The cluster-wide limit of shards per node, if <c>cluster/</c> sets it.</param>
 internal sealed class Placement(PlannedCluster cluster, GivenSetting? clusterLimit)
 {
     public const string Allocation = "index.routing.allocation.";
     public const string TierPreference = Allocation + "include._tier_preference";
     public const string ShardsPerNode = Allocation + "total_shards_per_node";
 
-    /// <summary>This filter is older than the tier preference, and both must hold.</summary>
+    /// <summary>The legacy tier filter. A node must satisfy both this filter and the tier preference.</summary>
     private const string RequiredTier = Allocation + "require._tier";
 
-    /// <summary>Says what is missing. A misfit is a refusal when even a primary shard finds no node.</summary>
+    /// <summary>
+    /// Returns why some shard copies could not be allocated. This is an error for a primary, and a warning for a replica.
+    /// </summary>
     /// <returns>Null when the index can be green.</returns>
     public Misfit? Against(NewIndex index)
     {
@@ -26,15 +28,15 @@ internal sealed class Placement(PlannedCluster cluster, GivenSetting? clusterLim
         var required = index[RequiredTier];
         if (required is not null) inTier = [.. inTier.Intersect(cluster.InTier(required.Value))];
         if (inTier.Count == 0)
-            return new(required!.From, $"no planned node of its tier matches {required}", "delete it", IsRefused: true);
+            return new(required!.From, $"no planned node in the index's tier matches {required}", "delete that setting", IsRefused: true);
 
         var filters = index.Settings.Where(IsFilter).ToList();
         var filter = AllocationFilter.Of(filters.Select(setting => $"{setting}"));
         var slots = inTier.FindAll(slot => filter is null || cluster.Admits(filter, slot));
         if (slots.Count == 0)
         {
-            Remedy remedy = $"delete it, or give a node group that attribute: {Advice.Docs("node-groups")}";
-            return new(filters[^1].From, $"no planned node of its tier matches {filter}", remedy, IsRefused: true);
+            Remedy remedy = $"delete the filter, or give a node group that attribute: {Advice.Docs("node-groups")}";
+            return new(filters[^1].From, $"no planned node in the index's tier matches {filter}", remedy, IsRefused: true);
         }
 
         return OverLimit(index, slots.Count, primariesOnly: true)
@@ -46,7 +48,7 @@ internal sealed class Placement(PlannedCluster cluster, GivenSetting? clusterLim
         setting.Name.StartsWith(Allocation, StringComparison.Ordinal)
         && AllocationFilter.Of([$"{setting}"]) is not null;
 
-    /// <summary>Elasticsearch uses only the first tier of the preference that has a node.</summary>
+    /// <summary>Returns the slots of the first preferred tier that has any nodes, because Elasticsearch uses only that tier.</summary>
     private List<SlotSpec> SlotsOfTier(NewIndex index)
     {
         var tiers = TiersOf(index).Select(tier => cluster.InTier(tier).ToList());
@@ -69,7 +71,7 @@ internal sealed class Placement(PlannedCluster cluster, GivenSetting? clusterLim
 
     private Misfit? TooFewNodes(NewIndex index, List<SlotSpec> slots, GivenSetting? filter)
     {
-        // Zone awareness spreads the copies over all zones that have data nodes, also those that a filter bars.
+        // Zone awareness spreads the copies over all zones that have data nodes, including zones that a filter excludes.
         var perZone = (int)Math.Ceiling((double)index.Copies / cluster.Zones);
         var room = slots.CountBy(slot => slot.Zone).Sum(zone => Math.Min(zone.Value, perZone));
         if (room >= index.Copies) return null;
@@ -79,7 +81,7 @@ internal sealed class Placement(PlannedCluster cluster, GivenSetting? clusterLim
         var zones = Words.Count(slots.DistinctBy(slot => slot.Zone).Count(), "zone");
         return new(
             cause?.From ?? index.Template,
-            $"only {room} of a shard's {index.Copies} copies fit on the {nodes} in {zones} that may hold them",
+            $"only {room} of a shard's {index.Copies} copies can be allocated, because the index is limited to {nodes} in {zones}",
             "lower the number of replicas, or let more nodes hold them");
     }
 
@@ -95,8 +97,8 @@ internal sealed class Placement(PlannedCluster cluster, GivenSetting? clusterLim
             var enough = (long)index.Shards * index.Copies;
             return new(
                 limit == clusterLimit ? index.Template : limit.From,
-                $"{limit} leaves room for {(long)most * nodes} of its {needed} {what} on {Words.Count(nodes, "node")}",
-                $"raise it to {Math.Ceiling((double)enough / nodes)} or more, or use fewer shards",
+                $"{limit} leaves room for only {(long)most * nodes} of an index's {needed} {what} on {Words.Count(nodes, "node")}",
+                $"raise the limit to {Math.Ceiling((double)enough / nodes)} or more, or use fewer shards",
                 IsRefused: primariesOnly);
         }
 

@@ -7,7 +7,7 @@ using Quorum.Rollout.Observing;
 namespace Quorum.Declarations.Fit;
 
 /// <summary>The nodes and the image that a cluster will have after the next deployment.</summary>
-/// <param name="image">It is read only when a definition names an attribute or a file.</param>
+/// <param name="image">The image, which is read only if a definition refers to a node attribute or a file.</param>
 internal sealed class PlannedCluster(IReadOnlyList<SlotSpec> slots, ElasticsearchVersion version, Lazy<NodeImage> image)
 {
     public ElasticsearchVersion Version => version;
@@ -21,7 +21,9 @@ internal sealed class PlannedCluster(IReadOnlyList<SlotSpec> slots, Elasticsearc
     public IEnumerable<SlotSpec> InTier(string tier) =>
         NodeRole.Tiers.Contains(tier) ? DataSlots.Where(slot => NodeRole.IsInTier(slot.Roles, tier)) : [];
 
-    /// <summary>An attribute whose value only the running node knows passes every filter.</summary>
+    /// <summary>
+    /// Returns whether the slot passes the allocation filter. An attribute whose value is known only at run time always passes.
+    /// </summary>
     public bool Admits(AllocationFilter filter, SlotSpec slot)
     {
         var planned = new RollSlot(slot.Name, slot.Zone, default, Target: null, Digest: "", version)

@@ -4,7 +4,7 @@ using System.Text.Json.Nodes;
 namespace Quorum.Declarations.Known;
 
 /// <summary>
-/// Describes what every new cluster has: the names that people refer to, and the details that a file can clash with.
+/// Describes the built-in definitions of a new cluster: the names that files may refer to, and the details that files can conflict with.
 /// </summary>
 internal static class BuiltIns
 {
@@ -25,8 +25,8 @@ internal static class BuiltIns
     ];
 
     /// <summary>
-    /// The names of everything that Elasticsearch and Kibana mark as managed. The mark alone proves nothing, because
-    /// other projects use it too.
+    /// The names of all definitions that Elasticsearch and Kibana mark with <c>_meta.managed</c>. The flag alone is not enough to identify
+    /// them, because other projects set it too.
     /// </summary>
     public static readonly Vocabulary ManagedNames = new(
         "*@* *-days-default agentless* ai-* apm* behavioral_analytics* data-streams* ecs* elastic* ent-search*",
@@ -34,10 +34,10 @@ internal static class BuiltIns
         "slm-history* slo* synthetics* traces* watch-history*");
 
     /// <param name="api">The path of an API, such as <c>/_ilm/policy</c>.</param>
-    /// <returns>The bodies by their names.</returns>
+    /// <returns>The bodies of the built-in definitions, keyed by name.</returns>
     public static Dictionary<string, JsonNode> Of(string api, Version version)
     {
-        // This version added the names with @, and kept the earlier names.
+        // Elasticsearch 8.11 added the names with @, and kept the earlier names.
         var hasNewNames = version >= new Version(8, 11);
 
         object policy = new { policy = new { phases = new { }, _meta = Managed } };

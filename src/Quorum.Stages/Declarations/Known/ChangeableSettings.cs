@@ -3,9 +3,7 @@ using Quorum.Input.Settings;
 
 namespace Quorum.Declarations.Known;
 
-/// <summary>
-/// The cluster settings that a version lets people change while it runs, and the values that they take.
-/// </summary>
+/// <summary>The dynamic cluster settings of an Elasticsearch version, and the values that they accept.</summary>
 internal sealed class ChangeableSettings
 {
     private static readonly ChangeableSettings[] Lists =
@@ -28,7 +26,7 @@ internal sealed class ChangeableSettings
 
     public static bool InAnyVersion(string name) => Array.Exists(Lists, list => list.Find(name) is not null);
 
-    /// <summary>Whether the list was made from jars with security, and so has all of its settings.</summary>
+    /// <summary>Whether the list was generated from jars that include the security module, and so has all security settings.</summary>
     public bool CoversSecurity => Array.Exists(_forms, form => IsOfSecurity(form.Name));
 
     public static bool IsOfSecurity(string name) => name.StartsWith("xpack.security.", StringComparison.Ordinal);
@@ -36,7 +34,7 @@ internal sealed class ChangeableSettings
     /// <returns>Null if the list lacks the setting.</returns>
     public SettingForm? Find(string name)
     {
-        // This is the default level of a node, and not the logger "level".
+        // logger.level matches logger.*, but it is the node's default log level, which is not dynamic.
         if (name == "logger.level") return null;
 
         return Array.Find(_forms, form => form.Name == name)

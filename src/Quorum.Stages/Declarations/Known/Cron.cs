@@ -23,10 +23,10 @@ internal sealed partial class Cron(string text)
 
     private readonly string[] _fields = text.ToUpperInvariant().Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries);
 
-    /// <summary>What follows the year, such as a time zone. Elasticsearch does not read it.</summary>
+    /// <summary>Any text after the year field, such as a time zone. Elasticsearch ignores this text.</summary>
     public string Ignored => string.Join(' ', _fields.Skip(Fields.Length));
 
-    /// <summary>The interval of a schedule that is a time span such as <c>6h</c>. It is null for any other.</summary>
+    /// <summary>The interval if the schedule is a time span such as <c>6h</c>, or null otherwise.</summary>
     public TimeSpan? Interval
     {
         get
@@ -64,7 +64,7 @@ internal sealed partial class Cron(string text)
 
     private bool IgnoresDay => _fields[Day] == "?";
 
-    /// <returns>Null when it never runs again, or is written in a way that is not understood here.</returns>
+    /// <returns>Null if the schedule never runs again, or uses syntax that this class does not support.</returns>
     public DateTimeOffset? Next(DateTimeOffset after)
     {
         if (Interval is { } interval) return after + interval;
@@ -90,7 +90,7 @@ internal sealed partial class Cron(string text)
         from end in Range().Match(part).Groups["end"].Captures
         let range = Fields[field]
         where Number(end.Value) < range.Min || Number(end.Value) > range.Max
-        select $"has the {range.Name} {end.Value}, which is not from {range.Min} to {range.Max}";
+        select $"has the {range.Name} {end.Value}, which is outside the range {range.Min} to {range.Max}";
 
     private IEnumerable<string> FormProblems() =>
         from field in Enumerable.Range(0, Math.Min(_fields.Length, Fields.Length))
@@ -98,7 +98,8 @@ internal sealed partial class Cron(string text)
         select $"has the {Fields[field].Name} {_fields[field]}, which Elasticsearch cannot read";
 
     /// <summary>
-    /// Elasticsearch ignores much of what follows a number or a name, so this looks mostly at the beginning.
+    /// Returns whether Elasticsearch may accept this part of a cron field. Mostly the first character is checked, because Elasticsearch
+    /// ignores much of what follows a number or a name.
     /// </summary>
     private bool MayBeRead(int field, string part)
     {
@@ -130,7 +131,7 @@ internal sealed partial class Cron(string text)
         }
     }
 
-    // L means the last, W the nearest day from Monday to Friday, and 6#3 the third Friday.
+    // In cron syntax, L means "last", W means "nearest weekday", and 6#3 means the third Friday of the month.
     private bool IsSpecial(Match form, DateTime day)
     {
         var given = Number(form.Groups["given"].Value);
@@ -183,7 +184,7 @@ internal sealed partial class Cron(string text)
         return values;
     }
 
-    /// <summary>Splits a field at its commas, with numbers in the place of the names of months and weekdays.</summary>
+    /// <summary>Splits a field at its commas, and replaces month and weekday names with numbers.</summary>
     private string[] Parts(int field)
     {
         var names = field switch { Month => Months, Weekday => Weekdays, _ => [] };

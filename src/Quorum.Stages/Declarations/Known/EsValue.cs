@@ -3,12 +3,12 @@ using System.Text.RegularExpressions;
 
 namespace Quorum.Declarations.Known;
 
-/// <summary>Reads values with units as Elasticsearch does. Each method returns null for what it would refuse.</summary>
+/// <summary>Parses values with units as Elasticsearch does. Each method returns null for a value that Elasticsearch rejects.</summary>
 internal static partial class EsValue
 {
     private const string SizePrefixes = "kmgtp";
 
-    /// <summary>Reads a time span. A negative one means that there is none.</summary>
+    /// <summary>Parses a time span. A negative result means that the setting is disabled.</summary>
     public static double? Milliseconds(string text)
     {
         var plain = text.Trim();
@@ -30,7 +30,7 @@ internal static partial class EsValue
         };
     }
 
-    /// <summary>Reads a size. A negative one means that there is none.</summary>
+    /// <summary>Parses a byte size. A negative result means that the setting is disabled.</summary>
     public static double? Bytes(string text)
     {
         var plain = text.Trim().ToLowerInvariant();
@@ -45,14 +45,16 @@ internal static partial class EsValue
         return bytes <= long.MaxValue ? bytes : null;
     }
 
-    /// <summary>Reads a part of a whole, from <c>0%</c> to <c>100%</c>.</summary>
+    /// <summary>Parses a percentage from <c>0%</c> to <c>100%</c>.</summary>
     public static double? Percent(string text)
     {
         var percent = text.EndsWith('%') ? Number(text[..^1]) : null;
         return percent is >= 0 and <= 100 ? percent : null;
     }
 
-    /// <summary>Reads a percentage or a ratio such as <c>0.85</c>, as percent. A plain 0 is a size.</summary>
+    /// <summary>
+    /// Parses a percentage, or a ratio such as <c>0.85</c>, into percent. Returns null for a bare 0, which counts as a byte size.
+    /// </summary>
     public static double? Share(string text)
     {
         var ratio = text == "0" ? null : Number(text);

@@ -19,7 +19,7 @@ internal sealed class KnownPrivileges
 
     public Vocabulary OfIndices { get; }
 
-    /// <summary>Returns the oldest list that is not older than the version, or else the newest list.</summary>
+    /// <summary>Returns the list for this version or the next newer version. Falls back to the newest list.</summary>
     public static KnownPrivileges For(Version version)
     {
         var inOrder = Lists.OrderBy(each => each.List.Version).ToList();

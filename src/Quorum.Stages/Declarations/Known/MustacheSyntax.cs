@@ -1,6 +1,8 @@
 namespace Quorum.Declarations.Known;
 
-/// <summary>Finds the tags that keep a search template from compiling. A node stores such a template, and fails each search.</summary>
+/// <summary>
+/// Finds Mustache syntax errors in a search template. Elasticsearch stores such a template, but every search with it fails.
+/// </summary>
 internal static class MustacheSyntax
 {
     private const string Open = "{{", Close = "}}";
@@ -9,7 +11,7 @@ internal static class MustacheSyntax
     /// <param name="At">Where the tag begins in the template.</param>
     internal sealed record Fault(string Tag, int At, string Problem, string Remedy);
 
-    /// <returns>The first fault, or null. What follows a change of the delimiters is not checked.</returns>
+    /// <returns>The first error, or null. Text after a tag that changes the delimiters is not checked.</returns>
     public static Fault? Check(string template)
     {
         var sections = new Stack<(string Name, string Tag, int At)>();
@@ -22,9 +24,9 @@ internal static class MustacheSyntax
 
             end = close + Close.Length;
             var tag = template[at..end];
-            if (close == inside) return new(tag, at, "a tag is empty", "write a name into it");
+            if (close == inside) return new(tag, at, "a tag is empty", "write a name between the braces");
 
-            // No name has a brace, so such a tag has run on into the JSON behind it.
+            // A name cannot contain a brace, so this tag is unclosed and extends into the JSON after it.
             var name = template[(inside + 1)..close].Trim();
             if (template[inside] is not ('!' or '=') && name.AsSpan().ContainsAny('{', '}'))
             {
@@ -37,7 +39,7 @@ internal static class MustacheSyntax
                 case '=':
                     return null;
                 case '{' when !template.AsSpan(end).StartsWith('}'):
-                    return new(tag, at, $"{tag} begins with three braces, and ends with two", "put a space behind JSON's own brace");
+                    return new(tag, at, $"{tag} begins with three braces, and ends with two", "put a space after the JSON opening brace");
                 case '#' or '^' or '?' or '<' or '$':
                     sections.Push((name, tag, at));
                     break;

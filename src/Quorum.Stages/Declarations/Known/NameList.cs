@@ -1,10 +1,10 @@
 namespace Quorum.Declarations.Known;
 
-/// <summary>A list that workshop/known-settings has made from the jars of one version of Elasticsearch.</summary>
+/// <summary>A list of names that workshop/known-settings generated from the jars of one Elasticsearch version.</summary>
 /// <param name="Version">The version of the jars, with its patch number.</param>
 internal sealed record NameList(Version Version, string[] Lines)
 {
-    /// <param name="kind">What the names of the files begin with, such as <c>privileges</c>.</param>
+    /// <param name="kind">The prefix of the list files' names, such as <c>privileges</c>.</param>
     public static NameList[] All(string kind) =>
     [
         .. from resource in typeof(NameList).Assembly.GetManifestResourceNames()
@@ -12,11 +12,11 @@ internal sealed record NameList(Version Version, string[] Lines)
            select Load(resource),
     ];
 
-    /// <summary>The smallest distance marks the list that fits a version best.</summary>
+    /// <summary>Returns how far this list's version is from another version. Callers use the list with the smallest distance.</summary>
     public long DistanceTo(Version other) =>
         Math.Abs((Version.Major - other.Major) * 1000L + Version.Minor - other.Minor);
 
-    /// <summary>Whether the version can have no name that the list lacks.</summary>
+    /// <summary>Returns whether the list is certain to contain every name that exists in the given version.</summary>
     public bool IsCompleteFor(Version other) => DistanceTo(other) == 0 && other <= Version;
 
     private static NameList Load(string resource)

@@ -2,18 +2,16 @@ using System.Globalization;
 
 namespace Quorum.Declarations.Known;
 
-/// <summary>The values that a setting takes.</summary>
-/// <param name="line">
-/// The name, then the form. A form with numbers goes on with its two bounds, where a star means none. The remaining
-/// words are values that the setting takes besides.
-/// </param>
+/// <summary>The values that a setting accepts.</summary>
+/// <param name="line">The setting's name, followed by its type. A numeric type is followed by its minimum and maximum, where * means
+/// unbounded. Any remaining words are additional accepted values.</param>
 internal sealed class SettingForm(string[] line)
 {
     private static readonly string[] LogLevels = ["off", "fatal", "error", "warn", "info", "debug", "trace", "all"];
 
     public string Name => line[0];
 
-    /// <summary>False if only a node can judge the value.</summary>
+    /// <summary>False if the setting's type is unknown, so that only Elasticsearch can validate the value.</summary>
     public bool IsKnown => Form.Length > 0;
 
     private string Form => Name switch
@@ -23,7 +21,7 @@ internal sealed class SettingForm(string[] line)
         _ => line.ElementAtOrDefault(1) ?? "",
     };
 
-    /// <returns>What the value should have been, such as "true or false". It is null if the value will do.</returns>
+    /// <returns>A description of the expected value, such as "true or false", or null if the value is valid.</returns>
     public string? Expected(string value) => Form switch
     {
         "flag" => Unless(value is "true" or "false", "true or false"),
@@ -53,7 +51,7 @@ internal sealed class SettingForm(string[] line)
 
     private string? InBounds(string value, double? number, string what, Func<double, string> show)
     {
-        // A span or a size that is switched off has several spellings, such as -1 and -1ms.
+        // The value that disables a time or size setting has several spellings, such as -1 and -1ms.
         var others = line[4..];
         if (others.Contains(value) || (number < 0 && Form is "time" or "size" && others.Contains("-1"))) return null;
 

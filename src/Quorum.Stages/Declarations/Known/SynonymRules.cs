@@ -7,7 +7,9 @@ internal static class SynonymRules
 {
     private const int MostShown = 20;
 
-    /// <summary>Whether a node stores the rule. It passes over an empty term, but not over a blank one.</summary>
+    /// <summary>
+    /// Returns whether Elasticsearch accepts the rule. It ignores an empty term, but rejects a term that is only whitespace.
+    /// </summary>
     public static bool IsValid(string rule)
     {
         var sides = rule.Split("=>", StringSplitOptions.RemoveEmptyEntries);
@@ -15,7 +17,9 @@ internal static class SynonymRules
         return sides.Length is 1 or 2 && !terms.Any(string.IsNullOrWhiteSpace);
     }
 
-    /// <summary>Compares the rules' texts, because Elasticsearch makes up missing ids, and sorts by them.</summary>
+    /// <summary>
+    /// Compares rules by text, ignoring ids and order, because Elasticsearch generates missing ids and sorts the rules by id.
+    /// </summary>
     public static IEnumerable<string> Differences(JsonNode stored, JsonNode wanted)
     {
         var removed = Of(stored).Except(Of(wanted)).Select(rule => $"- {rule}");

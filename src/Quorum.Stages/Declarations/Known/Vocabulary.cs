@@ -4,14 +4,14 @@ using Quorum.Input.Settings;
 namespace Quorum.Declarations.Known;
 
 /// <summary>
-/// The names that Elasticsearch accepts in some place. Plugins and later versions add others, so only a near miss is
-/// certain to be wrong. The embedded AWS compiles this folder too, for its simulated nodes.
+/// A set of names that Elasticsearch accepts, such as field types. Plugins and later versions add names, so an unknown name is treated as
+/// wrong only if it looks like a typo of a known name. This folder is also compiled into the embedded AWS, for its simulated nodes.
 /// </summary>
 internal sealed class Vocabulary(params string[] lists)
 {
     private const int MaxTypingMistakes = 2;
 
-    /// <summary>The index settings, without those of most of x-pack and the bundled modules.</summary>
+    /// <summary>The core index settings. Most settings of x-pack and the bundled modules are not included.</summary>
     public static readonly Vocabulary CoreIndexSettings = new(Load("index"));
 
     public static readonly Vocabulary IndexSettings = new(
@@ -21,9 +21,7 @@ internal sealed class Vocabulary(params string[] lists)
         "index.logsdb.* index.xpack.* index.percolator.map_unmapped_fields_as_text index.store.snapshot.*",
         "index.mapping.semantic_text.* index.verified_read_only");
 
-    /// <summary>
-    /// The cluster and index settings that can change at run time, without those of x-pack and the modules.
-    /// </summary>
+    /// <summary>The dynamic cluster and index settings, excluding the settings of x-pack and the modules.</summary>
     public static readonly Vocabulary DynamicSettings = new(Load("dynamic"));
 
     /// <summary>The field types, including those of Elastic's own plugins.</summary>
@@ -39,7 +37,7 @@ internal sealed class Vocabulary(params string[] lists)
 
     public bool Has(string name) => Array.Exists(_names, known => Matches(known, name));
 
-    /// <returns>The name of which an unknown one is a misspelling; null when there is none.</returns>
+    /// <returns>The known name that was probably meant, or null if the name is known or resembles no known name.</returns>
     public string? Meant(string name)
     {
         if (Has(name)) return null;
@@ -61,7 +59,7 @@ internal sealed class Vocabulary(params string[] lists)
     {
         if (!a.Contains('*') || !b.Contains('*')) return Matches(a, b) || Matches(b, a);
 
-        // Any text fits between the first and the last star, so only the beginnings and the ends must agree.
+        // Wildcards can absorb any text in the middle, so only the patterns' prefixes and suffixes must be compatible.
         var partsOfA = a.Split('*');
         var partsOfB = b.Split('*');
         var beginnings = partsOfA[0].Zip(partsOfB[0]);

@@ -3,15 +3,15 @@ using System.Text.Json.Nodes;
 namespace Quorum.Declarations.Simulation;
 
 /// <summary>
-/// Writes component templates into an index template, as Elasticsearch merges them for a new index. The result means
-/// the same, but does not depend on what the cluster has stored under those components' names.
+/// Inlines component templates into an index template, merging them as Elasticsearch does for a new index. The result is equivalent, but
+/// does not depend on the components that are stored in the cluster.
 /// </summary>
 internal static class Composition
 {
     public static IEnumerable<Id> ComponentsOf(Definition template) =>
         JsonTree.Texts(template.Body["composed_of"]).Select(name => new Id(Kind.Component, name));
 
-    /// <summary>Returns the template's body. The components before the first changed one stay references.</summary>
+    /// <summary>Returns the template's body with the first changed component and all later components inlined.</summary>
     /// <param name="after">The definitions that the cluster will have.</param>
     public static JsonObject Inline(
         Definition template, ICollection<Id> changed, IReadOnlyDictionary<Id, Definition> after)
@@ -65,7 +65,7 @@ internal static class Composition
         }
     }
 
-    /// <summary>Objects are merged. Any other field replaces the earlier one as a whole.</summary>
+    /// <summary>Merges object fields recursively. Any other field completely replaces an earlier field of the same name.</summary>
     private static void MergeFields(JsonObject into, JsonObject fields)
     {
         foreach (var (name, field) in fields)
@@ -78,7 +78,7 @@ internal static class Composition
     private static bool HoldsFields(JsonNode? field) =>
         field is JsonObject map && $"{map["type"]}" is "" or "object" or "nested" or "passthrough";
 
-    /// <summary>A dynamic template takes the place of an earlier one with its name.</summary>
+    /// <summary>Merges dynamic templates. A later template replaces an earlier template of the same name.</summary>
     private static void MergeRules(JsonObject mapping, JsonArray rules)
     {
         var merged = (mapping["dynamic_templates"] as JsonArray ?? []).ToList();

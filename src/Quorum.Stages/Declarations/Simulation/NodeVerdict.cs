@@ -3,7 +3,7 @@ using Quorum.Elasticsearch;
 
 namespace Quorum.Declarations.Simulation;
 
-/// <summary>Tells a node's refusal of a definition from trouble with the node or the login.</summary>
+/// <summary>Distinguishes a rejected definition from other errors, such as a node failure or a failed login.</summary>
 internal static class NodeVerdict
 {
     public static bool IsRefusal(ElasticsearchException error) =>
@@ -12,7 +12,9 @@ internal static class NodeVerdict
         || error.Reason.StartsWith("unable to find script", StringComparison.Ordinal)
         || IsParserCrash(error);
 
-    /// <summary>Some parsers answer 500 to a value of the wrong type. Asking again gives the same answer.</summary>
+    /// <summary>
+    /// Returns whether an Elasticsearch parser crashed. Some respond with 500 to a value of the wrong type, and retrying does not help.
+    /// </summary>
     public static bool IsParserCrash(ElasticsearchException error) =>
         error.Type is "class_cast_exception" or "null_pointer_exception";
 }

@@ -4,15 +4,17 @@ using Quorum.Elasticsearch;
 
 namespace Quorum.Declarations.Simulation;
 
-/// <summary>Lets a node judge templates, component templates and pipelines. Its simulate APIs store nothing.</summary>
-/// <param name="superuser">Is called only if there is something to ask.</param>
+/// <summary>Validates templates, component templates and pipelines with Elasticsearch's simulate APIs, which store nothing.</summary>
+/// <param name="superuser">Creates the superuser's client. It is called only if there is something to validate.</param>
 internal sealed class Simulator(Func<Task<ElasticsearchClient>> superuser, ClusterContent content)
 {
-    /// <summary>Dozens of built-in templates share one component, and each costs a request.</summary>
+    /// <summary>
+    /// Limits how many undeclared templates are simulated. Dozens of built-in templates can share a component, and each takes one request.
+    /// </summary>
     private const int MaxUndeclaredTemplates = 20;
 
     /// <summary>Returns each refusal as soon as it is known, with the file and line that it concerns.</summary>
-    /// <exception cref="ElasticsearchException">The node could not be asked.</exception>
+    /// <exception cref="ElasticsearchException">The node could not be queried.</exception>
     public async IAsyncEnumerable<string> RefusalsAsync(
         IReadOnlyList<Definition> declared,
         [EnumeratorCancellation] CancellationToken cancellation)
@@ -24,14 +26,14 @@ internal sealed class Simulator(Func<Task<ElasticsearchClient>> superuser, Clust
         var refused = new HashSet<Id>();
         foreach (var definition in changed.Values.Concat(Affected(after.Values, changed)))
         {
-            // One mistake in a component is told once, and not again for each template that uses it.
+            // Report a mistake in a component once, not again for each template that uses the component.
             var isTemplate = definition.Id.Kind == Kind.Template;
             if (isTemplate && Composition.ComponentsOf(definition).Any(refused.Contains)) continue;
 
             var reason = await JudgeAsync(definition, changed.Keys, after, cancellation);
             if (reason is null) continue;
 
-            // What the node refuses even as it is stored is a quirk of the simulation.
+            // Ignore the error if the template also fails without any change, because the error is then an artifact of the simulation.
             var isChanged = changed.ContainsKey(definition.Id);
             if (!isChanged && await JudgeAsync(definition, [], after, cancellation) is not null) continue;
 
@@ -57,7 +59,7 @@ internal sealed class Simulator(Func<Task<ElasticsearchClient>> superuser, Clust
 
         var component = changed[Composition.ComponentsOf(definition).First(changed.ContainsKey)];
         return $"{component.Place}: Elasticsearch refuses {component.Id}, because it breaks {definition.Id}: {reason} "
-            + "→ change that template in cluster/ too; if it is to go, remove it in a Deploy of its own first";
+            + "→ change that template in cluster/ too; if you want to remove it, do that in a separate Deploy first";
     }
 
     /// <returns>Why the node refuses the definition, or null if it does not.</returns>
@@ -96,7 +98,7 @@ internal sealed class Simulator(Func<Task<ElasticsearchClient>> superuser, Clust
     }
 
     /// <summary>
-    /// A component must be valid by itself, except for the parts that only make sense in a whole template.
+    /// Wraps a component in an index template for simulation, omitting the parts that are valid only in a complete template.
     /// </summary>
     private static JsonObject ForComponent(Definition component)
     {
@@ -110,12 +112,12 @@ internal sealed class Simulator(Func<Task<ElasticsearchClient>> superuser, Clust
 
     private static JsonObject ForTemplate(JsonObject body)
     {
-        // Objections finds the templates that clash. With this priority, the template clashes with none, not even with
-        // its own stored version.
+        // Use a very high priority, so that the template conflicts with no other, not even its own stored version. The Objections class
+        // checks for real conflicts.
         body["priority"] = int.MaxValue - 1L;
         if (body["template"]?["settings"] is not JsonObject settings) return body;
 
-        // The simulation makes an index of one shard, and so refuses every partition size.
+        // The simulation uses a single shard, and would therefore reject any routing_partition_size.
         var flat = Composition.Flat(settings);
         if (flat.Remove("index.routing_partition_size")) body["template"]!["settings"] = flat;
         return body;

@@ -4,12 +4,12 @@ using Quorum.Elasticsearch;
 namespace Quorum.Declarations.Simulation;
 
 /// <summary>
-/// Lets a node judge what it cannot simulate: settings, lifecycle policies and roles. A trial sends changes, so Deploy
-/// makes it before the roll, and Plan never does. Nothing that it sends takes effect.
+/// Has Elasticsearch validate settings, lifecycle policies and roles, which have no simulate API. This needs write requests, so only Deploy
+/// does it, before the roll, and Plan never does. None of the requests affects how the cluster behaves.
 /// </summary>
 internal sealed class Trial(ElasticsearchClient deploy, ElasticsearchClient superuser)
 {
-    /// <summary>No index and no user refers to a definition of this name.</summary>
+    /// <summary>The temporary name under which definitions are tested. No index or user refers to it.</summary>
     private const string Name = "quorum-trial";
 
     /// <returns>A line for each change that the node refuses.</returns>
@@ -22,7 +22,7 @@ internal sealed class Trial(ElasticsearchClient deploy, ElasticsearchClient supe
         var settings = wanted.FindAll(definition => definition.Id.Kind == Kind.Setting);
         if (settings.Count > 0 && await TrySettingsAsync(settings, cancellation) is not null)
         {
-            // The node names only the first mistake, so each setting is tried by itself.
+            // Elasticsearch reports only the first invalid setting, so test each setting separately.
             foreach (var setting in settings) Note(setting, await TrySettingsAsync([setting], cancellation));
         }
 
@@ -50,21 +50,22 @@ internal sealed class Trial(ElasticsearchClient deploy, ElasticsearchClient supe
         }
     }
 
-    /// <returns>Null if the definition brings nothing of this kind.</returns>
+    /// <returns>The request body to test, or null if the definition contains nothing of this kind.</returns>
     private static JsonObject? BodyFor(Kind kind, Definition definition)
     {
         if (kind == Kind.Role && definition.Account?.OwnRole is { } ownRole) return ownRole.ToJson();
         if (kind != definition.Id.Kind) return null;
 
-        // The snapshot policy that a lifecycle policy waits for may come with the same run.
+        // Omit wait_for_snapshot, because its snapshot policy may not be created until later in this run.
         var body = definition.Body.DeepClone().AsObject();
         (body["policy"]?["phases"]?["delete"]?["actions"] as JsonObject)?.Remove("wait_for_snapshot");
         return body;
     }
 
     /// <summary>
-    /// Sends the settings in a request that must fail. The node takes all of a request or nothing, and checks its
-    /// transient part first. So if it complains of the persistent part, it has found nothing wrong with the settings.
+    /// Validates settings without applying them. They are sent as transient settings, together with a deliberately invalid persistent
+    /// setting that makes the whole request fail. Elasticsearch checks the transient part first, so an error about the persistent setting
+    /// means that the real settings are valid.
     /// </summary>
     private async Task<string?> TrySettingsAsync(List<Definition> settings, CancellationToken cancellation)
     {

@@ -4,12 +4,14 @@ using Quorum.Verification;
 
 namespace Quorum.Deploy.Guards;
 
-/// <summary>Keeps a deployment from the wrong account and from another cluster's stack.</summary>
+/// <summary>Prevents a deployment to the wrong account or to another cluster's stack.</summary>
 internal static class AccountGuards
 {
     public static Task RequireAccountAsync(GuardedRun run) => run.Context.CheckAccountOnAwsAsync(run.Progress, run.Cancellation);
 
-    /// <summary>The push creates a repository, so it cannot leave these checks to the update of the stack.</summary>
+    /// <summary>
+    /// Checks the stack before the image is pushed. The push creates an ECR repository, so checking at the stack update would be too late.
+    /// </summary>
     public static async Task RequireOwnStackAsync(GuardedRun run)
     {
         var stack = await run.Context.RefuseWrongStackAsync(run.Cancellation);

@@ -6,7 +6,7 @@ using static Quorum.Deploy.Guards.Before;
 
 namespace Quorum.Deploy.Guards;
 
-/// <summary>Every guard of a deployment, in the order in which a deployment first meets them.</summary>
+/// <summary>All safety checks (guards) of a deployment, in the order in which they first run.</summary>
 internal static class AllGuards
 {
     private const string Allow = "--allow", SkipRules = "--skip-rules";
@@ -15,7 +15,8 @@ internal static class AllGuards
     [
         Guard.Of("account", Build | Push | Provision, AccountGuards.RequireAccountAsync) with { Consent = SkipRules },
 
-        // A hotfix may have raised the version. Only the first of these two refusals lets a job renew the certificates.
+        // "history" must come before "version". Both refuse after a hotfix has raised the version, but only a refusal by "history" still
+        // lets a CI job renew the certificates.
         Guard.Of("history", Build | Provision | Rolling, HistoryGuards.ReadChangesAsync, HistoryGuards.Judge, HistoryGuards.List) with
         {
             Consent = "--confirm",
@@ -84,10 +85,10 @@ internal static class AllGuards
         },
     ];
 
-    /// <summary>Asks the guards of a stage or of its dry run, and stops at the first refusal.</summary>
+    /// <summary>Runs the guards of a stage or of its dry run, and stops at the first refusal.</summary>
     public static async Task RequireAsync(GuardedRun run, Before stage)
     {
-        // A dry run starts no embedded AWS, and each stage says so.
+        // A dry run does not start the embedded AWS. If it is down, skip the guards; each stage reports that it is down.
         if (run.IsPreview && await run.Context.IsLocalCloudDownAsync(run.Cancellation)) return;
 
         foreach (var guard in InOrder.Where(guard => guard.Stages.HasFlag(stage) && (run.IsPreview || !guard.IsPartOfTheWork)))
@@ -99,7 +100,7 @@ internal static class AllGuards
         }
     }
 
-    /// <summary>Asks every guard, so that a plan reports all problems at once.</summary>
+    /// <summary>Runs every guard, so that a plan reports all problems at once.</summary>
     public static async Task<List<Problem>> ProblemsAsync(GuardedRun run)
     {
         var problems = new List<Problem?>();
@@ -118,7 +119,7 @@ internal static class AllGuards
         return [.. problems.OfType<Problem>()];
     }
 
-    /// <summary>Asks the guards that can take their facts from an earlier plan.</summary>
+    /// <summary>Runs the guards that can work from an earlier plan instead of reading the AWS account.</summary>
     public static List<Problem> Problems(PlannedChange earlier) =>
     [
         .. from guard in InOrder

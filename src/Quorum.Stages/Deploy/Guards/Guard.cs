@@ -3,7 +3,7 @@ using Quorum.Rollout;
 
 namespace Quorum.Deploy.Guards;
 
-/// <summary>The points of a deployment at which guards are asked.</summary>
+/// <summary>The points in a deployment at which guards run.</summary>
 [Flags]
 internal enum Before
 {
@@ -12,35 +12,39 @@ internal enum Before
     Provision = 4,
     Rolling = 8,
 
-    /// <summary>Before the roll too, but after Quorum's own users have got the permissions that this release needs.</summary>
+    /// <summary>
+    /// Just before the first node stops, after Quorum's own users have been granted the permissions that this release needs.
+    /// </summary>
     FirstStop = 16,
 }
 
-/// <summary>One reason for which a deployment is refused. <see cref="AllGuards"/> lists them.</summary>
-/// <param name="Ask">Reads the facts and judges them. It fails when a fact cannot be read.</param>
+/// <summary>A safety check that can refuse a deployment. <see cref="AllGuards"/> lists all guards.</summary>
+/// <param name="Ask">Reads the required data and evaluates it. Throws if the data cannot be read.</param>
 internal sealed record Guard(string Name, Before Stages, Func<GuardedRun, Task<Problem?>> Ask)
 {
-    /// <summary>The option with which a person overrides it. It is null when nobody can.</summary>
+    /// <summary>The command-line option that overrides this guard, or null if the guard cannot be overridden.</summary>
     public string? Consent { get; init; }
 
-    /// <summary>Judges with the facts of an earlier plan. It is null when only the account has the facts.</summary>
+    /// <summary>Evaluates the guard using an earlier plan. Null if the guard needs data from the AWS account.</summary>
     public Func<PlannedChange, Problem?>? Since { get; init; }
 
-    /// <summary>A real run meets this check inside the stage's own work, so only a preview asks for it separately.</summary>
+    /// <summary>
+    /// Whether the stage performs this check itself during a real run. If so, the guard runs separately only in a preview.
+    /// </summary>
     public bool IsPartOfTheWork { get; init; }
 
     /// <summary>
-    /// A preview may lack the permission to read its facts, or an earlier stage may still have to repair them. It then says
-    /// "not checked". A real run is refused.
+    /// Whether a preview reports "not checked" if it cannot read this guard's data, for example because it lacks a permission or an earlier
+    /// stage must first repair something. A real run is refused in that case.
     /// </summary>
     public bool MayStayUnchecked { get; init; }
 
-    /// <summary>A preview sees the account before ProvisionInfra has run, so what this guard refuses there may pass afterwards.</summary>
+    /// <summary>Whether ProvisionInfra may fix what this guard refuses. A preview sees the account before ProvisionInfra has run.</summary>
     public bool ProvisionMayRepair { get; init; }
 
     /// <param name="read">Returns null when the guard does not apply to this run.</param>
-    /// <param name="judge">A pure function of the facts.</param>
-    /// <param name="passed">Tells the run what was found, when that is no refusal.</param>
+    /// <param name="judge">A pure function that evaluates the data that was read.</param>
+    /// <param name="passed">Adds the findings to the run's output if the guard does not refuse.</param>
     public static Guard Of<TFacts>(
         string name, Before stages, Func<GuardedRun, Task<TFacts?>> read, Func<TFacts, Problem?> judge,
         Action<GuardedRun, TFacts>? passed = null) where TFacts : class => new(name, stages, async run =>
@@ -52,7 +56,7 @@ internal sealed record Guard(string Name, Before Stages, Func<GuardedRun, Task<P
         return problem;
     });
 
-    /// <summary>Makes a guard of a check whose next read depends on its last judgement, such as Pulumi's preview.</summary>
+    /// <summary>Creates a guard from a check that cannot be split into reading and evaluating, such as Pulumi's preview.</summary>
     public static Guard Of(string name, Before stages, Func<GuardedRun, Task> require) => new(name, stages, async run =>
     {
         try

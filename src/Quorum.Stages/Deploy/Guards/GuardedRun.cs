@@ -14,7 +14,7 @@ using Quorum.Stack.Engines;
 
 namespace Quorum.Deploy.Guards;
 
-/// <summary>What the guards know of a stage, of its dry run or of a plan, and what they leave for its outcome.</summary>
+/// <summary>The context in which guards run for a stage, a dry run or a plan. It also collects their notes and warnings.</summary>
 internal sealed record GuardedRun(
     StageContext Context, RunResults Results, IProgress<StageProgress> Progress, CancellationToken Cancellation)
 {
@@ -24,10 +24,10 @@ internal sealed record GuardedRun(
 
     public bool IsPreview { get; init; }
 
-    /// <summary>It is null in a plan, which covers all stages.</summary>
+    /// <summary>The stage that is being checked, or null in a plan, which covers all stages.</summary>
     public Before? Stage { get; init; }
 
-    /// <summary>Compares the checkout's history with what is deployed. It is null when the run does not reach the cluster.</summary>
+    /// <summary>Compares the checkout's Git history with what is deployed. Null if no stage of the run changes the cluster.</summary>
     public RemovalGuard? Removals { get; init; }
 
     public List<KeyValuePair<string, string>> Notes { get; } = [];
@@ -42,7 +42,7 @@ internal sealed record GuardedRun(
 
     public ClusterDeclarations Declarations => field ??= new(Context);
 
-    /// <summary>A preview logs in as the user that may only read.</summary>
+    /// <summary>The Elasticsearch login to use. A preview uses the read-only user.</summary>
     public ClusterUse Use => IsPreview ? ClusterUse.Smoke : ClusterUse.Deploy;
 
     public IEnumerable<string> NotChecked =>
@@ -75,11 +75,13 @@ internal sealed record GuardedRun(
         return await Declarations.PlanAsync(roll.Cluster, Cancellation, isNew: roll.Cluster is null, keepsImage: !roll.Rolls);
     });
 
-    /// <summary>Keeps the workflows' read-only role from sending a call that AWS would deny, and that an audit would report.</summary>
+    /// <summary>
+    /// Skips a check when running as the workflows' read-only role. AWS would deny the call, and the denial would show up in audits.
+    /// </summary>
     public async Task RequireMoreThanThePlansRoleAsync()
     {
         if (IsPreview && await Context.HasRoleAsync("nightly", Cancellation))
-            throw new NotCheckedException("the plan's role may not read what they need");
+            throw new NotCheckedException("the plan's read-only IAM role lacks the required permissions");
     }
 
     public async Task<bool> HasSomethingToProvisionAsync()
@@ -91,7 +93,9 @@ internal sealed record GuardedRun(
     public StageOutcome AddTo(StageOutcome outcome) =>
         outcome.With([.. Notes]).Warn(Warnings).Warn(NotChecked.Select(guards => $"not checked: {guards}"));
 
-    /// <summary>A preview changes nothing, so its guards and its text share each of these for the whole run.</summary>
+    /// <summary>
+    /// Computes a value once per run, for both the guards and the output. This is safe because a preview changes nothing.
+    /// </summary>
     private T Once<T>(Func<T> make) where T : class
     {
         var known = Results.Of<T>() ?? make();

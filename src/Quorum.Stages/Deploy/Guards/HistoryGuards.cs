@@ -29,16 +29,21 @@ internal static class HistoryGuards
 
     public static Problem? Judge(Releases releases) => Problem.Of(() => releases.Deployed.RequireNoNewerRelease(releases.Settings));
 
-    /// <summary>In a dry run, the runner meets the unfinished work with each stage.</summary>
+    /// <summary>
+    /// Reads who holds the lock and, for a plan, which commands are unfinished. In a dry run, the runner already checks for unfinished
+    /// commands at each stage.
+    /// </summary>
     public static async Task<OtherWork?> ReadOtherWorkAsync(GuardedRun run)
     {
         var unfinished = run.Stage is null ? await run.Context.UnderWay.ReadAsync(run.Cancellation) : null;
         return new(await new OtherRun(run.Context).HolderAsync(run.Cancellation), unfinished ?? []);
     }
 
-    /// <summary>A run that is at work will probably have ended when the deployment begins.</summary>
+    /// <summary>
+    /// Refuses if an unfinished command blocks the deployment. An active run is only a warning, because it will probably finish first.
+    /// </summary>
     public static Problem? Judge(OtherWork work) => work.Holder is not null
-        ? Problem.Warning($"{work.Holder} holds the cluster's lock, so a deployment must wait, and may then find the cluster changed")
+        ? Problem.Warning($"{work.Holder} holds the cluster's lock, so a deployment must wait, and the cluster may change in the meantime")
         : Problem.Of(work.Unfinished.FirstOrDefault(BlocksAStage)?.MustWait());
 
     private static bool BlocksAStage(WorkRecord earlier) =>

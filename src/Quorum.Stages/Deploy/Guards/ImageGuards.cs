@@ -12,7 +12,7 @@ internal static class ImageGuards
 
     public static Problem? IsPinned(PlannedImage image) => Problem.Of(image.MissingPin);
 
-    /// <summary>Checks Kibana's file, its pin and its repository before anything is built.</summary>
+    /// <summary>Checks Kibana's configuration file, its pinned base image and its ECR repository before anything is built.</summary>
     public static async Task RequireKibanaAsync(GuardedRun run)
     {
         if (run.Image.Kibana is not { } kibana) return;
@@ -25,16 +25,16 @@ internal static class ImageGuards
         {
             // A plan only warns that an administrator is needed.
             throw new StageException(
-                $"This role may not use Kibana's repository {kibana.Settings.RepositoryName} yet. Nothing was changed.",
+                $"This IAM role has no access to Kibana's ECR repository {kibana.Settings.RepositoryName} yet. Nothing was changed.",
                 $"log in as an administrator of the account and run {Advice.ProvisionInfra} once; then {Advice.Again}",
                 denied);
         }
     }
 
-    /// <summary>Only an image that the registry has already can have been scanned.</summary>
+    /// <summary>Checks the scan findings of the images that are already in the registry. Other images have not been scanned yet.</summary>
     public static async Task RequireScanAsync(GuardedRun run)
     {
-        // Making a gate checks the file of exceptions, and that needs no permission.
+        // Create the gates before the permission check, because that validates the scan exceptions file without calling AWS.
         var images = new[] { run.Image, run.Image.Kibana }.OfType<PlannedImage>();
         var gates = images.ToDictionary(image => image, image => ScanGate.For(run.Context, image.Settings));
 
