@@ -151,6 +151,7 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
         if (stored is null) return To(Verb.Create);
         if (stored.IsDisabled)
             return To(Verb.Enable, $"it keeps its previous password{KeyNote(wanted, "is new")}");
+
         if (receipt is null) return To(Verb.Adopt, "it was made by hand, and is managed by its file from now on");
         if (receipt.Stored == Receipt.Pending) return To(Verb.Update, "an earlier run was interrupted");
         if (Drift.ToMend(stored, content) is { } drift) return To(Verb.Update, drift);

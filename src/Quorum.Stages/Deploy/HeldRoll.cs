@@ -10,12 +10,14 @@ using Quorum.Running;
 namespace Quorum.Deploy;
 
 /// <summary>
-/// Keeps <c>cluster/</c> from waiting for AWS. Removed and new logins are applied before the roll, which may take hours or be
-/// cancelled. The rest is applied when a slot holds the roll up, and the run still fails.
+/// Applies changes in <c>cluster/</c> even when the roll is slow or blocked. Added and removed logins are applied before the roll, which
+/// may take hours or be cancelled. If a slot blocks the roll, the other changes are applied too, but the run still fails.
 /// </summary>
 internal sealed class HeldRoll(CommandRun run, ProvisionedCluster cluster, ClusterDeclarations declarations, RemovalGuard removals)
 {
-    /// <summary>A failure is only a warning, because the roll may be what fixes the cluster.</summary>
+    /// <summary>
+    /// Applies added and removed logins before the roll. A failure is only a warning, because the roll may repair the cluster.
+    /// </summary>
     public async Task ApplyLoginsAsync()
     {
         if (!await declarations.MayHaveChangedAsync(run.Cancellation) || !await cluster.HasFormedAsync(run.Cancellation)) return;
@@ -23,7 +25,7 @@ internal sealed class HeldRoll(CommandRun run, ProvisionedCluster cluster, Clust
         var whyNot = await cluster.WhyAwayAsync(run.Cancellation) ?? await TryLoginsAsync();
         if (whyNot is null) return;
 
-        run.Progress.Warn($"any removed or new logins will be tried again after the roll. They cannot be applied now: {whyNot}");
+        run.Progress.Warn($"Quorum cannot add or remove logins now, and will try again after the roll: {whyNot}");
     }
 
     public async Task<T> WatchAsync<T>(Task<T> step)
@@ -67,7 +69,7 @@ internal sealed class HeldRoll(CommandRun run, ProvisionedCluster cluster, Clust
         ? new RollEndedException(report with { Reason = report.Reason + lines }) { Evidence = held.Evidence }
         : new StageException(held.Message + lines, held.Remedy, held) { Evidence = held.Evidence };
 
-    /// <returns>What was applied and what was not, in sentences. It is empty when the folder has nothing new.</returns>
+    /// <returns>Sentences that state what was and was not applied. Empty if <c>cluster/</c> has no changes.</returns>
     private async Task<IReadOnlyList<string>> ApplyAsync()
     {
         try
@@ -79,7 +81,7 @@ internal sealed class HeldRoll(CommandRun run, ProvisionedCluster cluster, Clust
         }
         catch (Exception failure) when (failure is StageException or ElasticsearchException or TransientPortException)
         {
-            return [$"{DeclarationsDeployer.Title} is not applied either: {failure.Message}"];
+            return [$"The changes in {DeclarationsDeployer.Title} were not applied either: {failure.Message}"];
         }
     }
 }

@@ -32,7 +32,7 @@ internal sealed record HistoryCommand : View
         {
             null => "no commit",
             { EditedIn: null } clean => $"{clean.Commit}",
-            var edited => $"{edited.Commit} with edits",
+            var edited => $"{edited.Commit} with uncommitted changes",
         };
 
         yield return $"{entry.Number,-4} {Durations.Day(entry.At)}  {entry.By}  {commit}  {entry.Result ?? "not finished"}";

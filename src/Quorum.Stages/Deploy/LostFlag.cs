@@ -11,32 +11,35 @@ using Quorum.Stack.Company;
 namespace Quorum.Deploy;
 
 /// <summary>
-/// Reads a deleted <c>bootstrapped</c> back from the nodes. Without it, a cluster with data would count as a new one,
-/// and a node on an empty volume might form a second cluster.
+/// Restores the SSM parameter <c>bootstrapped</c> from the nodes if it was deleted. Without the parameter, an existing cluster would be
+/// treated as new, and a node on an empty volume might form a second cluster.
 /// </summary>
 internal sealed class LostFlag(StageContext context, IProgress<StageProgress> progress)
 {
     private string Name => TaskSecrets.BootstrappedParameter(context.Settings.ParameterPath);
 
-    /// <summary>Every changing command begins with this. One that needs the flag refuses by itself.</summary>
+    /// <summary>
+    /// Tries to restore the parameter, at the start of every command that makes changes. Failures are ignored, because commands that need
+    /// the parameter check for it themselves.
+    /// </summary>
     public async Task TryReadBackAsync(CancellationToken cancellation)
     {
         try
         {
             if (await context.Aws.Ssm.FindAsync(Name, cancellation) is not null) return;
 
-            // The parameter is made before the first service, and deleted after the last.
+            // The parameter must exist whenever an ECS service does: it is created before the first service and deleted after the last.
             var services = await context.EcsCluster.ServicesAsync(cancellation);
             var hasSlots = services.Any(service => ForeignThings.IsOurs(service, context.Settings.ClusterName));
             if (hasSlots) await ReadBackAsync(await context.FindClusterAsync(cancellation), cancellation);
         }
         catch (Exception unread) when (unread is StageException or TransientPortException or RefusedPortException)
         {
-            // The command may be the one that mends the way to the nodes.
+            // Continue, because this command may be about to repair the connection to the nodes.
         }
     }
 
-    /// <exception cref="StageException">No node tells its cluster, or the nodes do not agree.</exception>
+    /// <exception cref="StageException">No node reports a cluster UUID, or the nodes report different UUIDs.</exception>
     public async Task ReadBackAsync(ProvisionedCluster cluster, CancellationToken cancellation)
     {
         var uuids = await AskNodesAsync(cluster, cancellation);
@@ -44,17 +47,17 @@ internal sealed class LostFlag(StageContext context, IProgress<StageProgress> pr
 
         await context.Store.WriteBootstrappedAsync(uuid, cancellation);
         cluster.ForgetLogins();
-        progress.Report(new("bootstrapped", "read back from the cluster", Detail: uuid));
+        progress.Report(new("bootstrapped", "restored from the cluster's UUID", Detail: uuid));
     }
 
     private StageException Unknown(List<string> uuids)
     {
-        var why = uuids is [] ? "no node tells which cluster it is in" : $"the nodes name {Words.List(uuids)}";
+        var why = uuids is [] ? "no node reports a cluster UUID" : $"the nodes report different cluster UUIDs, {Words.List(uuids)}";
         return new(
-            $"The SSM parameter {Name} is missing, and cannot be read back: {why}.",
+            $"The SSM parameter {Name} is missing, and cannot be restored from the nodes: {why}.",
             $"store the cluster's UUID: aws ssm put-parameter --type String --name {Name} --value UUID, "
                 + $"then {Advice.Again}\n"
-                + $"the nodes log it as cluster.uuid ({Advice.Logs}); "
+                + $"the nodes log the UUID as cluster.uuid ({Advice.Logs}); "
                 + $"if the cluster has never formed, the value is {TaskSecrets.NotBootstrapped}");
     }
 
@@ -84,7 +87,9 @@ internal sealed class LostFlag(StageContext context, IProgress<StageProgress> pr
         }
     }
 
-    /// <summary>Any of these passwords may be lost too. A cluster without security has the login null.</summary>
+    /// <summary>
+    /// Returns the logins to try, since any one password may have been lost too. For a cluster without security, the only entry is null.
+    /// </summary>
     private static async Task<List<ClusterLogin?>> LoginsAsync(
         ProvisionedCluster cluster, CancellationToken cancellation)
     {

@@ -10,13 +10,13 @@ using Quorum.Secrets;
 namespace Quorum.Deploy;
 
 /// <summary>
-/// Brings back the parameters that a deployed cluster has lost, and invents none: a value is read back, worked out, or
-/// set in the cluster too. It runs before the stack is applied, because the stack's guards need the flag and a login.
+/// Restores a deployed cluster's missing SSM parameters. Each value is read from the cluster, derived from other data, or generated and
+/// then also set in the cluster. This runs before the stack update, whose guards need the <c>bootstrapped</c> parameter and a login.
 /// </summary>
 internal sealed class ParameterRepair(StageContext context, IProgress<StageProgress> progress)
 {
-    /// <returns>The parameters that are back.</returns>
-    /// <exception cref="StageException">The flag cannot be read back.</exception>
+    /// <returns>The names of the restored parameters.</returns>
+    /// <exception cref="StageException">The <c>bootstrapped</c> parameter cannot be restored from the nodes.</exception>
     public async Task<IReadOnlyList<string>> RunAsync(CancellationToken cancellation)
     {
         var lost = await LostParameters.FindAsync(context, cancellation);
@@ -69,7 +69,7 @@ internal sealed class ParameterRepair(StageContext context, IProgress<StageProgr
         }
         catch (ElasticsearchException away) when (away.IsTemporary)
         {
-            // The nodes may be waiting for the very parameters that are back now.
+            // Do not fail: the nodes may be down only because they need the parameters that were just restored.
             progress.Report(new("passwords", "the next Deploy sets them", Detail: away.Message));
         }
     }

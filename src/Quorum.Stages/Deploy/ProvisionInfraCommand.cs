@@ -15,8 +15,8 @@ using Quorum.Verification;
 
 namespace Quorum.Deploy;
 
-/// <summary>Applies <c>infra/</c>, then makes the certificates and passwords that the task definitions name.</summary>
-/// <param name="Confirm">The cluster's name. It allows removals from a checkout that is behind.</param>
+/// <summary>Applies <c>infra/</c>, then creates the certificates and passwords that the task definitions refer to.</summary>
+/// <param name="Confirm">The cluster's name, as confirmation that an out-of-date checkout may remove what was deployed.</param>
 internal sealed record ProvisionInfraCommand(string? Confirm = null) : Command
 {
     public override Effect Effect => Effect.ChangesStack;
@@ -76,7 +76,7 @@ internal sealed record ProvisionInfraCommand(string? Confirm = null) : Command
         if (made.Count > 0)
         {
             var folders = $"{cluster.Infra.ParameterPath} and /quorum-ca/{cluster.Infra.ClusterName}";
-            run.Progress.Report(new("security", "made", Detail: $"{made.Count} parameters below {folders}"));
+            run.Progress.Report(new("security", "created", Detail: $"{made.Count} parameters below {folders}"));
             if (outcome.Result == StageResult.Unchanged) outcome = outcome with { Result = StageResult.Changed };
         }
 
@@ -85,7 +85,7 @@ internal sealed record ProvisionInfraCommand(string? Confirm = null) : Command
         var missing = await material.MissingNameAsync(run.Cancellation);
         if (missing is null) return outcome;
         return outcome.Advising(
-            $"Clients that check the name {missing} refuse the certificates; {Advice.RotateSecrets} renews them");
+            $"The certificates lack the host name {missing}, so clients that verify it fail; to renew them, run {Advice.RotateSecrets}");
     }
 
     private static async Task<SecurityChoice> ChooseSecurityAsync(CommandRun run, ProvisionedCluster cluster)
@@ -111,21 +111,21 @@ internal sealed record ProvisionInfraCommand(string? Confirm = null) : Command
         var choice = new HttpsChoice(cluster.Secrets.Store, cluster.Secrets.Names, cluster.Infra, run.Context.Clock);
         var change = await choice.ApplyAsync(source, run.Settings.ClientsRestarted, run.Cancellation);
         var which = source.Length == 0 ? "of the cluster" : $"in {source}";
-        const string waits = "port 9200 keeps its certificate: running applications may not know the next one's CA";
+        const string waits = "port 9200 keeps its certificate for now: running applications may not trust the new certificate's CA";
         return change switch
         {
             HttpsChange.Switched => Changed(outcome, $"port 9200 gets the certificate {which}"),
             HttpsChange.WaitsForClients => outcome
                 .Warn(waits)
-                .Advising($"restart the applications, then {Advice.Deploy.With("--clients-restarted")}"),
+                .Advising($"restart the applications, then run {Advice.Deploy.With("--clients-restarted")}"),
             _ => outcome,
         };
     }
 
-    // Dead instances do not disturb a roll, so a role without the right to deregister them goes on.
+    // Terminated instances do not affect a roll, so a missing permission to deregister them is only a warning.
     private static Task<StageOutcome> ForgetDeadInstancesAsync(CommandRun run, StageOutcome outcome)
     {
-        const string warning = "dead instances may still be registered with ECS";
+        const string warning = "terminated instances may still be registered with ECS";
         return AwsFailures.OrElse(
             refused => outcome.Warn($"{warning}: {refused.Message}"), ForgetAsync);
 

@@ -17,13 +17,13 @@ namespace Quorum.Deploy;
 /// </summary>
 internal sealed record PushToEcrCommand : Command
 {
-    private const string InRegistry = "the registry has this image";
+    private const string InRegistry = "the registry already has this image";
 
     public override Effect Effect => Effect.ChangesCluster;
 
     public override string DeploysAs => Name;
 
-    /// <exception cref="StageException">The image was not pushed, or its scan forbids deploying it.</exception>
+    /// <exception cref="StageException">The push failed, or the image's scan findings block the deployment.</exception>
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {
         var built = run.Results.Built ?? throw RunResults.Skipped(Advice.To("BuildImage"));
@@ -83,7 +83,7 @@ internal sealed record PushToEcrCommand : Command
         if (await Sbom.AttachAsync(registry, digest, sbom, run.Cancellation)) done.Add("SBOM attached");
 
         var released = await retention.ReleaseAsync(digest, InUseAsync, run.Cancellation);
-        if (released.Count > 0) done.Add($"{released.Count} images no longer kept");
+        if (released.Count > 0) done.Add($"{released.Count} old images may now expire");
 
         var pushed = new PushedImage(uri, built.Tag, digest);
         (string, string)[] facts =

@@ -7,10 +7,12 @@ using Quorum.Running;
 
 namespace Quorum.Deploy;
 
-/// <summary>What a job still does after it has refused to undo a hotfix or a rollback.</summary>
+/// <summary>The commands that a CI job still runs after its deployment was refused because it would undo a hotfix or a rollback.</summary>
 internal static class RefusedJob
 {
-    /// <summary>Each runs even if the other fails.</summary>
+    /// <summary>
+    /// Returns the commands that apply login changes and renew what expires soon. Each command runs even if the other fails.
+    /// </summary>
     public static IReadOnlyList<Command> After(Exception failure) =>
         Invocation.Current is { IsJob: true } && HeldBackException.In(failure) is not null
             ? [new LoginsCommand(), new RenewDueCommand { IsForADeployment = true }]
@@ -20,7 +22,9 @@ internal static class RefusedJob
     {
         public override Effect Effect => Effect.ChangesCluster;
 
-        /// <summary>No target runs it. The next job finishes an interrupted run.</summary>
+        /// <summary>
+        /// False, because no build target exists to resume this command. If it is interrupted, the next CI job completes the work.
+        /// </summary>
         public override bool IsRecorded => false;
 
         public override Task<StageOutcome> PreviewAsync(CommandRun run) =>

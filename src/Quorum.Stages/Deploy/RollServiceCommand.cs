@@ -28,17 +28,20 @@ using Quorum.Verification;
 namespace Quorum.Deploy;
 
 /// <summary>
-/// Brings the cluster to the image and the declared slots, under a write proof. A second run goes on where the first
-/// one stopped.
+/// Rolls the cluster to the new image and the declared slots, while test writes verify that no acknowledged write is lost. If it is
+/// interrupted, running it again resumes the roll.
 /// </summary>
-/// <param name="Confirm">The cluster's name. It allows removals from a checkout that is behind.</param>
+/// <param name="Confirm">The cluster's name, as confirmation that an out-of-date checkout may remove what was deployed.</param>
 internal sealed record RollServiceCommand(string? Confirm = null) : Command
 {
     public override Effect Effect => Effect.ChangesCluster;
 
     public override string DeploysAs => Name;
 
-    /// <summary>A deployment that still has the rejected configuration finishes the rollback. Any other drops it.</summary>
+    /// <summary>
+    /// Decides how to handle an interrupted rollback. If the checkout still has the configuration that was being rolled back, the
+    /// deployment finishes the rollback. Otherwise the rollback is abandoned.
+    /// </summary>
     public override async Task<Meeting> MeetAsync(CommandRun run, WorkRecord earlier)
     {
         if (earlier.Command == Advice.Rollback.Target)
@@ -47,7 +50,7 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
             var next = await NextDeployment.ReadAsync(run.Context, tag, run.Cancellation);
             if (next.IsHeld) return Meeting.Resumes;
 
-            // The rollback was killed before it recorded what it rejects, so only its own next run can finish it.
+            // The rollback was killed before it recorded which configuration it reverts, so only running Rollback again can finish it.
             if (next.WouldBeRejected) return Meeting.Waits;
         }
 
@@ -65,14 +68,14 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
         var declarations = guarded.Declarations;
         var held = new HeldRoll(run, cluster, declarations, removals);
 
-        // Refuse what can be known before a slot is touched.
+        // Run every check that is possible before any slot is changed.
         await held.WatchAsync(AllGuards.RequireAsync(guarded, Before.Rolling));
         var wayBack = await removals.WayBackAsync(run.Cancellation);
         await users.TryBeforeTheRollAsync(run.Cancellation);
         await AllGuards.RequireAsync(guarded, Before.FirstStop);
         await held.ApplyLoginsAsync();
 
-        // Save the data before an upgrade, and roll.
+        // Take a snapshot if this is an upgrade, then roll.
         var next = await NextDeployment.ReadAsync(run.Context, image.Tag, [.. PlannedNode.Of(cluster.Infra.Slots)], run.Cancellation);
         var snapshot = !next.IsHeld ? await new UpgradeSnapshot(run.Context, cluster).TakeAsync(run.Progress, run.Cancellation) : [];
         var renewed = await certificates.RenewWhatIsDueAsync(run.Settings.ClientsRestarted, run.Cancellation);
@@ -82,11 +85,11 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
         var (outcome, rolled) = await held.WatchAsync(rolling);
         outcome = renewed.AddTo(outcome);
 
-        // A new cluster gets its users and its snapshots only now.
+        // A new cluster's users and snapshot repositories can be set up only now that its nodes are running.
         await users.TryAsync(run.Cancellation);
         outcome = guarded.AddTo(outcome).With([.. snapshot, .. await SetUpSnapshotsAsync(run, cluster)]);
 
-        // The rest follows the nodes.
+        // The remaining steps need the updated nodes.
         outcome = await AfterRollAsync(rolled, users.RequireAsync(outcome, run.Cancellation));
         outcome = await AfterRollAsync(rolled, ApplyDeclarationsAsync(outcome));
         var after = await RemoveLeavingSlotsAsync(run, cluster);
@@ -127,11 +130,11 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
         var removals = new RemovalGuard(context, Confirm) { IsPreview = true, SkipsTheStack = skipsTheStack };
         var guarded = new GuardedRun(run) { IsPreview = true, Removals = removals };
 
-        // A wrong file of cluster/ is refused even while the embedded AWS is down.
+        // Validate the files in cluster/ even if the embedded AWS is down.
         ClusterDeclarations.Read(run.Settings);
         if (await context.IsLocalCloudDownAsync(run.Cancellation))
             return StageOutcome.Planned(
-                Name, $"would roll what does not run its revision: {LocalUpCommand.NotRunning}");
+                Name, $"would roll every slot whose task definition is out of date: {LocalUpCommand.NotRunning}");
 
         await AllGuards.RequireAsync(guarded, Before.Rolling);
         await AllGuards.RequireAsync(guarded, Before.FirstStop);
@@ -216,7 +219,7 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
         return outcome.Advising(oldInstances).Advising(keptVolumes);
     }
 
-    /// <summary>Marks a failure as one after the roll, so that the smoke test still runs.</summary>
+    /// <summary>Marks a step's failure as having occurred after the roll, so that the smoke test still runs.</summary>
     private static async Task<StageOutcome> AfterRollAsync(RolledCluster rolled, Task<StageOutcome> step)
     {
         try

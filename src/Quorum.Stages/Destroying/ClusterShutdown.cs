@@ -9,12 +9,12 @@ using Task = System.Threading.Tasks.Task;
 namespace Quorum.Destroying;
 
 /// <summary>
-/// Empties the ECS cluster, because ECS deletes no cluster that has services. Pulumi does not know the services: the
-/// roll makes them.
+/// Deletes the ECS services, because ECS cannot delete a cluster that has services. Pulumi does not manage the services, because the roll
+/// creates them.
 /// </summary>
 internal sealed class ClusterShutdown(StageContext context)
 {
-    /// <summary>A node may take its whole stop timeout.</summary>
+    /// <summary>How long to wait. This allows for a node that uses its entire stop timeout.</summary>
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(10);
 
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
@@ -45,7 +45,7 @@ internal sealed class ClusterShutdown(StageContext context)
         throw new StageException(
             $"{Words.Count(left.Count, "task")} of {ClusterName} did not stop "
                 + $"within {Limit.TotalMinutes:0} minutes: {groups}",
-            "look at their instances' agents, then run it again: it continues where it stopped");
+            "check the ECS agents on the tasks' instances, then run the same command again: it continues where it stopped");
 
         async Task<bool> HaveStoppedAsync()
         {
@@ -54,7 +54,10 @@ internal sealed class ClusterShutdown(StageContext context)
         }
     }
 
-    /// <summary>A deleted service drains for a while after its last task has stopped, and keeps the cluster.</summary>
+    /// <summary>
+    /// Waits until the deleted services are inactive. A service keeps draining for a while after its last task stops, which blocks deleting
+    /// the cluster.
+    /// </summary>
     private async Task WaitForServicesAsync(IReadOnlyList<string> services, CancellationToken cancellation)
     {
         var wait = new Wait("ECS to remove the services", Limit, Pause, context.Clock);

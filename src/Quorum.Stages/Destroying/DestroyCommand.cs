@@ -17,9 +17,9 @@ using Task = System.Threading.Tasks.Task;
 
 namespace Quorum.Destroying;
 
-/// <summary>Asks, stops the cluster, and deletes the infrastructure except for what holds data.</summary>
+/// <summary>Asks for confirmation, stops the cluster, and deletes the infrastructure except for the resources that hold data.</summary>
 /// <param name="DeleteData">Data volumes, the snapshot bucket or keys to delete as well, joined by +.</param>
-/// <param name="Confirm">The cluster's name, where nobody can be asked for it.</param>
+/// <param name="Confirm">The cluster's name, which confirms the deletion without an interactive prompt.</param>
 internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
 {
     public override bool SharesFacts => false;
@@ -30,7 +30,7 @@ internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
 
     private string[] Named => DeleteData?.Split('+', StringSplitOptions.RemoveEmptyEntries) ?? [];
 
-    /// <exception cref="StageException">If it was not confirmed, nothing was deleted.</exception>
+    /// <exception cref="StageException">The deletion failed, or it was not confirmed and nothing was deleted.</exception>
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {
         var context = run.Context;
@@ -53,10 +53,10 @@ internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
         await NameForeignThingsAsync(run, stack.State.Graph);
         if (!IsConfirmed(plan, run.Settings.ClusterName, run.Output))
         {
-            throw new StageException("Nothing was deleted: the cluster's name was not given.", run.Settings.Consent.Confirming);
+            throw new StageException("Nothing was deleted: you did not confirm with the cluster's name.", run.Settings.Consent.Confirming);
         }
 
-        // The engine uses no client of ours, so the work is recorded here.
+        // Record the start of the work explicitly, because Pulumi bypasses Quorum's AWS clients, which normally record it.
         await run.Work.BeforeAsync(Change.Prepares);
         await teardown.PrepareAsync(plan, run.Cancellation);
         try
@@ -69,7 +69,7 @@ internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
             if (plan.EndsTheCluster) await run.Work.AimAsync(Overlaps.DeletingTheData);
             var outcome = await teardown.RunAsync(plan, run.Cancellation);
 
-            // The records go last, because the volumes may be used again until they are gone.
+            // Delete Quorum's records last, because the cluster can be deployed again for as long as its volumes exist.
             if (plan.EndsTheCluster) await context.Store.ForgetRecordsAsync(run.Cancellation);
             await run.Work.ForgetAsync();
 
@@ -103,12 +103,10 @@ internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
 
         var summary = $"would delete {plan.Deleted.Count} resources of {run.Settings.ClusterName} and keep {plan.KeptNames.Count}";
         var outcome = StageOutcome.Planned(DestroyStage.Name, summary, ("kept", Words.List(plan.KeptNames)));
-        return unread is null ? outcome : outcome.Warn($"this goes by the settings, not by the stack: {unread}");
+        return unread is null ? outcome : outcome.Warn($"this preview uses the settings, because the stack could not be read: {unread}");
     }
 
-    /// <summary>
-    /// Shows what would be deleted, and asks for the cluster's name unless <c>--confirm</c> gives it.
-    /// </summary>
+    /// <summary>Shows what would be deleted, and prompts for the cluster's name unless it was passed with <c>--confirm</c>.</summary>
     public virtual bool IsConfirmed(DestroyPlan plan, string clusterName, IOutput output)
     {
         var kept = Words.List(plan.KeptNames, none: "only what is outside the stack");
@@ -130,15 +128,15 @@ internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
     {
         var aws = run.Context.Aws;
         var things = await new ForeignThings(aws.Ecs, aws.Signed, run.Settings.Infra, stack, run.Cancellation).FindAsync();
-        if (things.Count > 0) run.Output.Say("Quorum did not make these, and they go with the cluster:");
+        if (things.Count > 0) run.Output.Say("Quorum did not create these resources, but they are deleted with the cluster:");
         foreach (var thing in things) run.Output.Say($"  {thing}");
 
         await new NetworkGuests(aws.Ec2, stack).RequireNoneAsync(run.Settings.Consent, run.Cancellation);
     }
 
     /// <summary>
-    /// Refuses while the cluster is being reshaped. A later Deploy starts only the declared slots with their declared
-    /// roles, so those must have all votes and copies.
+    /// Refuses while a change to the slots is unfinished. A later Deploy starts only the declared slots with their declared roles, so those
+    /// slots must already hold all master votes and shard copies.
     /// </summary>
     private static async Task RequireOneShapeAsync(
         StageContext context, ResourceGraph stack, DestroyPlan plan, CancellationToken cancellation)

@@ -1,11 +1,16 @@
 namespace Quorum.Destroying;
 
-/// <summary>Something of a cluster that is still there after Destroy.</summary>
+/// <summary>A resource of the cluster that remains after Destroy.</summary>
 internal sealed record Remnant(string What, string Price)
 {
-    /// <summary>A later deployment may get the cluster's data from it, and then needs everything else too.</summary>
+    /// <summary>
+    /// Whether a later deployment could recover the cluster's data from this resource. It would then need the other remaining resources
+    /// too.
+    /// </summary>
     public bool KeepsData { get; init; }
 
-    /// <summary>The commands of the AWS CLI that delete it, without the region. Empty when it may be somebody else's.</summary>
+    /// <summary>
+    /// The AWS CLI commands that delete the resource, without <c>--region</c>. Empty if the resource may belong to someone else.
+    /// </summary>
     public IReadOnlyList<string> Deletions { get; init; } = [];
 }

@@ -13,7 +13,9 @@ using Quorum.Stack.Graph;
 
 namespace Quorum.Destroying;
 
-/// <summary>Finds what Destroy leaves of a cluster in its account. What cannot be read is named, and does not fail the command.</summary>
+/// <summary>
+/// Finds the resources that remain in the account after Destroy. A failed read is reported, but does not fail the command.
+/// </summary>
 internal sealed class RemnantReader(StageContext context, CancellationToken cancellation)
 {
     public const string PriceOfS3 = "about 0.023 USD a month for each GB";
@@ -23,7 +25,8 @@ internal sealed class RemnantReader(StageContext context, CancellationToken canc
 
     private QuorumSettings Settings => context.Settings;
 
-    /// <param name="keptUrns">In a dry run, the stack has others too, which count as deleted.</param>
+    /// <param name="keptUrns">The resources that Destroy keeps. In a dry run, all other resources of the stack are treated as
+    /// deleted.</param>
     public async Task<List<Remnant>> ReadAsync(ResourceGraph stack, IReadOnlyList<string> keptUrns)
     {
         Product[] products = [Product.VolumeGiB, Product.VolumeIops, Product.VolumeMiBs, Product.Key];
@@ -61,7 +64,7 @@ internal sealed class RemnantReader(StageContext context, CancellationToken canc
             .Where(volume => volume.State?.Value is not ("deleting" or "deleted") && !TaggedInstances.CameWithItsInstance(volume))
             .GroupBy(volume => volume.Tags.Value(TaggedInstances.SlotTag) ?? "");
 
-        // A slot finds its volume by its tag, so the only one with that tag is the stack's.
+        // A slot finds its volume by tag. If only one volume has the slot's tag, that volume belongs to the stack.
         var outside = bySlot.Where(slot => slot.Count() > 1 || stack.Named(DriftGuard.VolumeOf(slot.Key)) is null)
             .SelectMany(slot => slot)
             .ExceptBy(stack.OfType(AwsTypes.Volume).Select(volume => volume.Id), volume => volume.VolumeId);
@@ -88,7 +91,7 @@ internal sealed class RemnantReader(StageContext context, CancellationToken canc
 
         var what = $"{Words.Count(names.Length, "parameter")} under {paths.Path} and {paths.CaPath}";
         var deletions = names.Chunk(ParametersPerCall).Select(some => $"aws ssm delete-parameters --names {string.Join(' ', some)}");
-        return [new(what, "free, or 0.05 USD a month for one over 4 KB") { Deletions = [.. deletions] }];
+        return [new(what, "free, or 0.05 USD a month for each parameter over 4 KB") { Deletions = [.. deletions] }];
     }
 
     private async Task<Remnant[]> ImagesAsync(string repository)

@@ -4,7 +4,7 @@ using Quorum.Settings;
 
 namespace Quorum.Destroying;
 
-/// <summary>Says what remains of a cluster, what it costs, and how to delete it.</summary>
+/// <summary>Reports what remains of a destroyed cluster, what it costs, and how to delete it.</summary>
 internal sealed class RemnantReport(QuorumSettings settings, List<Remnant> remnants)
 {
     private bool IsLocal => settings.Cloud == CloudKind.Local;
@@ -28,18 +28,21 @@ internal sealed class RemnantReport(QuorumSettings settings, List<Remnant> remna
         yield return "  the bucket and the key of Pulumi's state, which other clusters may use: about 1 USD a month for a KMS key";
     }
 
-    /// <summary>Destroy also switches a cluster off for the night, so there is no command while any data is kept.</summary>
+    /// <summary>
+    /// Returns the commands that delete the remaining resources. No commands are given while any data is kept, because Destroy is also used
+    /// to shut a cluster down temporarily.
+    /// </summary>
     public IEnumerable<string> HowToDelete() => remnants.Exists(remnant => remnant.KeepsData)
         ? [$"Keep all of this if you want to deploy the cluster again. Otherwise, see {Advice.Docs("tear-down")}"]
         : [.. HowToDeleteTheRest(), .. HowToDeleteTheBackups()];
 
     private string[] HowToDeleteTheRest()
     {
-        // The AWS CLI would reach a real account, which may have a cluster of the same name.
-        if (IsLocal) return ["No data is kept. To delete the embedded AWS with all that it has:", $"  {Advice.Forget}"];
+        // Print no AWS CLI commands for the embedded AWS: they would run against a real account, which may have a cluster of this name.
+        if (IsLocal) return ["No data is kept. To delete the embedded AWS and everything in it:", $"  {Advice.Forget}"];
 
         var commands = remnants.SelectMany(remnant => remnant.Deletions).Select(command => $"  {command} --region {settings.Region}");
-        return [$"No data is kept. To delete this cluster's own things, run these now in the account {settings.AccountId}:", .. commands];
+        return [$"No data is kept. To delete the remaining resources, run these now in the account {settings.AccountId}:", .. commands];
     }
 
     private string[] HowToDeleteTheBackups()
@@ -51,7 +54,8 @@ internal sealed class RemnantReport(QuorumSettings settings, List<Remnant> remna
         var command = IsLocal
             ? $"rm -r {localBucket}/{BackupPattern}"
             : $"aws s3 rm s3://{bucket.Name}/{settings.ClusterName}/ --recursive {filter} --region {bucket.Region}";
-        const string warning = "The backups are the last copy of the data. Only if nobody will ever need it, run as the bucket's owner:";
+        const string warning = "The backups are the last copy of the data. "
+            + "If you are sure that nobody will ever need them, run this command as the bucket's owner to delete them:";
         return ["", warning, $"  {command}"];
     }
 }

@@ -2,12 +2,15 @@ using System.Text.RegularExpressions;
 
 namespace Quorum.Documentation;
 
-/// <summary>Quorum's changelog. It travels in the packages, because a team's repository lacks the file.</summary>
+/// <summary>Quorum's changelog. It is embedded in the packages, because a team's repository does not have the file.</summary>
 internal sealed partial class Changelog(string text)
 {
     public const string FileName = "CHANGELOG.md";
 
-    /// <summary>An earlier release's step may deploy today's code, so what that code needs must be done before all of them.</summary>
+    /// <summary>
+    /// The headings of the update steps, in order. The "first" steps of all releases precede all other steps, because any other step may
+    /// deploy the newest code, which depends on them.
+    /// </summary>
     private static readonly string[] StepsHeadings = ["### Do this first", "### Do this once after the update"];
 
     public static Changelog Packaged
@@ -21,7 +24,7 @@ internal sealed partial class Changelog(string text)
 
     public string Text => text;
 
-    /// <summary>Returns what a team must do for the releases after one and up to another, in the order in which to do it.</summary>
+    /// <summary>Returns the steps that a team must take to update from one release to another, in order.</summary>
     public IEnumerable<string> Steps(Version after, Version upTo) =>
         StepsHeadings.SelectMany(heading => StepsUnder(heading, after, upTo));
 

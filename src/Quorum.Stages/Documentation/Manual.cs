@@ -13,12 +13,12 @@ public sealed class Manual(IEnumerable<ManualPage> pages)
 
     private const string FirstPage = "concepts";
 
-    /// <summary>A page's last section may have this heading. It names targets that a team's build lacks.</summary>
+    /// <summary>The heading of an optional last section of a page, which covers targets that exist only in Quorum's own build.</summary>
     private const string OwnSection = "## In Quorum's own repository";
 
     private const string OwnPageNote = "This page is about Quorum's own repository. Its commands run only there.";
 
-    /// <summary>Maps the released names of merged or renamed pages to the pages that have their text.</summary>
+    /// <summary>Maps the old names of merged or renamed pages to their current names.</summary>
     private static readonly Dictionary<string, string> FormerNames = new()
     {
         ["applications"] = "access",
@@ -29,7 +29,7 @@ public sealed class Manual(IEnumerable<ManualPage> pages)
         ["speed"] = "benchmarks",
     };
 
-    /// <summary>Pages about working on Quorum. A team can read them, but they are not in its list.</summary>
+    /// <summary>Pages about developing Quorum itself. A team can open them by name, but they are not listed.</summary>
     private static readonly string[] OwnPages =
     [
         "architecture", "real-node-results", "rehearsal", "rehearsal-checks", "testing",
@@ -44,8 +44,8 @@ public sealed class Manual(IEnumerable<ManualPage> pages)
     internal IEnumerable<ManualPage> Listed => Pages.Where(page => !IsForTeam || !OwnPages.Contains(page.Name));
 
     /// <summary>
-    /// Reads the package's pages. In Quorum's own repository it reads them from disk, so that an edit shows without a
-    /// compile.
+    /// Reads the pages that are embedded in the package. In Quorum's own repository they are read from disk, so that edits show without
+    /// recompiling.
     /// </summary>
     public static Manual Of(string root, Assembly package)
     {

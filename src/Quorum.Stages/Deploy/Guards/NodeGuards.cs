@@ -17,7 +17,7 @@ namespace Quorum.Deploy.Guards;
 /// <summary>Refuses a roll that would stop nodes and then fail.</summary>
 internal static class NodeGuards
 {
-    /// <summary>Reads what the slots' tasks need, with the permissions of the task execution role.</summary>
+    /// <summary>Reads the resources that the slots' tasks need in order to start, using the task execution role's permissions.</summary>
     public static async Task<TaskConditions?> ReadConditionsAsync(GuardedRun run)
     {
         if (await run.ClusterAsync() is not { } cluster) return null;
@@ -47,14 +47,18 @@ internal static class NodeGuards
     public static async Task<DiagnosedProblem?> ReadWhyApartAsync(GuardedRun run) =>
         await run.ClusterAsync() is { } cluster ? await cluster.Status.WhyApartAsync(run.Use, run.Cancellation) : null;
 
-    /// <summary>A roll would restart such slots, and then wait for them in vain.</summary>
+    /// <summary>
+    /// Refuses if slots have another cluster's data or the quorum is lost. A roll would restart slots that can never rejoin.
+    /// </summary>
     public static Problem? OwnData(DiagnosedProblem problem) =>
         problem.Name is "other-cluster" or "earlier-cluster" or "quorum-lost" ? Untouched(problem) : null;
 
     public static async Task<DiagnosedProblem?> ReadWhyRedAsync(GuardedRun run) =>
         await AnsweringAsync(run) is { } cluster ? await cluster.Status.WhyRedAsync(run.Use, run.Cancellation) : null;
 
-    /// <summary>Without that index no user can be checked or created, and a roll would wait in vain for a green cluster.</summary>
+    /// <summary>
+    /// Refuses if the security index is lost. No user could be checked or created, and the cluster would never turn green.
+    /// </summary>
     public static Problem? SecurityIndex(DiagnosedProblem problem) => problem.Name == Diagnosis.SecurityIsLost ? Untouched(problem) : null;
 
     public static async Task RequireKibanaAsync(GuardedRun run)
@@ -78,7 +82,7 @@ internal static class NodeGuards
     {
         var roll = await run.RollAsync();
 
-        // What blocks the roll now may be a step of the run that holds the lock.
+        // Ignore the halt if another run holds the lock, because that run's current step may be the cause.
         var mayPass = roll.Halt is not null && await new OtherRun(run.Context).HolderAsync(run.Cancellation) is not null;
         return mayPass ? roll with { Halt = null } : roll;
     }
@@ -86,15 +90,17 @@ internal static class NodeGuards
     public static Problem? Judge(RollPreview roll)
     {
         if (roll.Refusal is not null) return Problem.Of(roll.Refusal);
-        if (roll.Halt is { } halt) return new($"The roll would halt before it stops a node, by {halt.Name}: {halt.Text}", halt.WayOut);
+        if (roll.Halt is { } halt) return new($"The roll would halt before it stops a node (rule {halt.Name}): {halt.Text}", halt.WayOut);
 
-        return roll.Wait is { } wait ? Problem.Warning($"the roll would wait, and halt if this lasts: {wait.Text}") : null;
+        return roll.Wait is { } wait ? Problem.Warning($"the roll would wait, and halt if this condition persists: {wait.Text}") : null;
     }
 
     private static async Task<string?> ImageInTheRegistryAsync(GuardedRun run) =>
         await run.Image.LookAsync(run.Cancellation) is (_, { } digest) ? $"{run.Settings.RepositoryName}@{digest}" : null;
 
-    /// <summary>A cluster that does not answer is not checked, because the roll may be what repairs it.</summary>
+    /// <summary>
+    /// Returns the cluster, or null if it does not respond. Checks are skipped in that case, because the roll may repair the cluster.
+    /// </summary>
     private static async Task<ProvisionedCluster?> AnsweringAsync(GuardedRun run) =>
         await run.ClusterAsync() is { } cluster && await cluster.WhyAwayAsync(run.Use, run.Cancellation) is null ? cluster : null;
 

@@ -1,4 +1,6 @@
 namespace Quorum.Deploy.Guards;
 
-/// <summary>A preview cannot know a guard's facts. It reports the guard as "not checked", with this reason.</summary>
+/// <summary>
+/// Thrown when a preview cannot get the data that a guard needs. The guard is reported as "not checked", with this reason.
+/// </summary>
 internal sealed class NotCheckedException(string reason) : Exception(reason);

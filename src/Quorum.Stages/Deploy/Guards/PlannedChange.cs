@@ -17,8 +17,8 @@ using Quorum.Verification;
 
 namespace Quorum.Deploy.Guards;
 
-/// <summary>Gives the guards' judgements the facts of two plans, for <c>Plan --since</c>.</summary>
-/// <param name="final">The settings of the stack's last update.</param>
+/// <summary>Evaluates the guards for <c>Plan --since</c>, using the earlier plan and the current plan instead of the AWS account.</summary>
+/// <param name="final">The settings for the deployment's final stack update.</param>
 internal sealed class PlannedChange(QuorumSettings settings, EarlierCluster before, KeptPlan now, StackPlan stack, QuorumSettings final)
 {
     public StageException? MissingPin { get; init; }
@@ -29,35 +29,40 @@ internal sealed class PlannedChange(QuorumSettings settings, EarlierCluster befo
 
     public bool HadTls => before.Plan.Security == "on";
 
-    /// <summary>A pull request is not to blame for a pin that its base lacks too, as that of a new repository does.</summary>
+    /// <summary>
+    /// Refuses an unpinned base image. This is only a warning if the pull request's base branch lacks the pin too, as in a new repository.
+    /// </summary>
     public Problem? Pins() => MissingPin is not null && (now.Unpinned == before.Plan.Unpinned || now.Tag == before.Plan.Tag)
-        ? Problem.Warning($"As before this change, Deploy is refused: {MissingPin}")
+        ? Problem.Warning($"Deploy would be refused, for a reason that existed before this change: {MissingPin}")
         : Problem.Of(MissingPin);
 
     public Problem? OtherStack() => Together(
         Problem.Of(() => before.Place.RequireSameCluster(before.Owner)),
         settings.Cloud == CloudKind.Aws ? Problem.Of(() => before.Place.RequireSameHome(before.Home)) : null);
 
-    /// <summary>In another stack every resource differs, and saying so would hide the cause.</summary>
+    /// <summary>
+    /// Refuses an unsafe stack update. The resource checks are skipped if the plan is for a different stack, because every resource would
+    /// differ and hide the real cause.
+    /// </summary>
     public Problem? UnsafeUpdate() => Together(
         OtherStack() is null ? Problem.Of(RequireSafe) : null,
         before.Present is { } present ? Problem.Of(() => SlotKeeping.Keep(settings.Infra, present, new())) : null);
 
     public Problem? ImpossibleRoll() => Together(Problem.Of(NeverStarts()), Problem.Of(VersionWithShape()));
 
-    /// <summary>Nobody can add an option to the check of a pull request.</summary>
+    /// <summary>Adds advice on setting the override in the profile, because a pull request's check takes no command-line options.</summary>
     public Problem WithConsentInTheProfile(Problem refusal)
     {
         if (refusal.Cause is { } cause && BalancerGuard.HasStopped(cause)) return refusal;
 
         var profile = ParameterFile.NameOf(settings.Profile);
-        Remedy inTheProfile = $"a pull request gives such names in {profile}: as allow= in InfraOptions, or as AllowVersions";
+        Remedy inTheProfile = $"in a pull request, edit {profile} instead: add \"allow\": [\"NAME\"] to InfraOptions, or set AllowVersions";
         return new(refusal.What, refusal.Remedy.Then(inTheProfile));
     }
 
     private static Problem? Together(params Problem?[] refusals) => Problem.Of(Problem.Refusal(refusals));
 
-    /// <summary>A step that is allowed by name passes the guard of the version, but the roll's rule may still refuse it.</summary>
+    /// <summary>Refuses a version change that AllowVersions permits but that the roll's upgrade rule would still reject.</summary>
     private StageException? NeverStarts()
     {
         if (before.Running is not [var running] || VersionGuards.Judge(VersionStep) is not null) return null;
@@ -70,7 +75,7 @@ internal sealed class PlannedChange(QuorumSettings settings, EarlierCluster befo
         return findings is [] ? null : ShapeChange.Refusal(RollPreview.NoRollTakesIt, findings);
     }
 
-    /// <summary>Asks the guards of ProvisionInfra in its order, so that no flag is advised that would not help.</summary>
+    /// <summary>Runs ProvisionInfra's checks in the same order, so that the advice never suggests an option that would not help.</summary>
     private void RequireSafe()
     {
         var change = new SlotChange(settings.Infra, VolumeSizes(), DriftGuard.SlotsLosingData(stack.Steps));

@@ -15,7 +15,7 @@ internal static class SecretGuards
         var lost = await LostParameters.FindAsync(run.Context, run.Cancellation);
         var signed = lost.OfTasks.Where(name => name == lost.Names.TrustedCas || IsOfASlot(name)).ToList();
 
-        // The manual allows deleting the CA's key. Then only the nodes still have what it has signed.
+        // Users are allowed to delete the CA's key. Lost certificates then cannot be reissued, and exist only on the running nodes.
         var store = new SecretStore(run.Context.Aws.Ssm, Redaction.Shared);
         var canSign = signed is [] || await store.ReadAsync(lost.Names.CurrentCa, run.Cancellation) is not null;
         return new(run.Settings, lost, canSign ? [] : signed);
@@ -29,17 +29,17 @@ internal static class SecretGuards
         if (!keys.TrueForAll(key => loss.Settings.Consent.Allows(key.Allowed)))
         {
             return new(
-                $"The infrastructure was not changed: SSM has lost {Words.List(keys.Select(key => key.Parameter))}, "
-                    + "and a new key cannot read what the former one has encrypted.",
+                $"The infrastructure was not changed: SSM is missing {Words.List(keys.Select(key => key.Parameter))}, "
+                    + "and a new key cannot decrypt data that was encrypted with the lost key.",
                 LostKey.WaysOut(keys));
         }
 
         if (loss.WithoutSigner is []) return null;
 
         return new(
-            $"The infrastructure was not changed: SSM has lost {Words.List(loss.WithoutSigner)}, and without the CA's key "
-                + $"({loss.Lost.Names.CurrentCa}) it cannot be made again.",
-            $"restart no slot; store the CA's key again, or copy ca.crt, node.crt or node.key from the slot's running "
+            $"The infrastructure was not changed: SSM is missing {Words.List(loss.WithoutSigner)}, which Quorum cannot recreate "
+                + $"without the CA's key ({loss.Lost.Names.CurrentCa}).",
+            $"do not restart any slot; store the CA's key again, or copy ca.crt, node.crt or node.key from the slot's running "
                 + $"container into the lost parameter (aws ssm put-parameter), then {Advice.Again}");
     }
 
@@ -60,7 +60,10 @@ internal static class SecretGuards
         await choice.ReadAsync(source, run.Cancellation);
     }
 
-    /// <summary>ProvisionInfra corrects the noted dates. A real run that has skipped that stage does so here.</summary>
+    /// <summary>
+    /// Reads the certificates' expiry dates. If a real run skipped ProvisionInfra, this also corrects the recorded dates, as that stage
+    /// would have.
+    /// </summary>
     public static async Task<CertificateLives?> ReadLivesAsync(GuardedRun run)
     {
         if (await run.ClusterAsync() is not { } cluster) return null;
@@ -72,6 +75,6 @@ internal static class SecretGuards
 
     public static Problem? Judge(CertificateLives lives) => Problem.Of(lives.Refusal());
 
-    /// <param name="WithoutSigner">The lost certificates that nothing can sign again.</param>
+    /// <param name="WithoutSigner">The lost certificates that cannot be reissued because the CA's key is missing.</param>
     internal sealed record Loss(QuorumSettings Settings, LostParameters Lost, List<string> WithoutSigner);
 }

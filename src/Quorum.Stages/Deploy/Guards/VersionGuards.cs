@@ -3,7 +3,7 @@ using Quorum.Verification;
 
 namespace Quorum.Deploy.Guards;
 
-/// <summary>Refuses a version of Elasticsearch that the nodes or their data would not survive.</summary>
+/// <summary>Refuses an Elasticsearch version that would break the nodes or is incompatible with their data.</summary>
 internal static class VersionGuards
 {
     public static async Task<VersionStep?> ReadStepAsync(GuardedRun run) => await run.Context.Versions.ReadStepAsync(run.Cancellation);

@@ -16,7 +16,7 @@ using Quorum.Verification;
 
 namespace Quorum.Deploy.Planning;
 
-/// <summary>Gathers the facts of a plan from the cluster, by the previews of the stages. It only reads.</summary>
+/// <summary>Gathers the data for a plan by previewing each stage against the deployed cluster. Changes nothing.</summary>
 internal sealed class ClusterComparison(StageContext context, PlannedCheckout checkout)
 {
     public async Task<PlanFacts> ReadAsync(CancellationToken cancellation)
@@ -60,7 +60,7 @@ internal sealed class ClusterComparison(StageContext context, PlannedCheckout ch
             PushesImage = digest is null,
             Stack = stack,
 
-            // The embedded AWS also saves a configuration that changes nothing, so its outputs are compared instead.
+            // The embedded AWS saves its state even if a configuration change has no effect, so compare the stack outputs there instead.
             ChangesOutputs = context.Settings.Cloud == CloudKind.Aws ? stack?.ChangesState == true : infra.ChangesOutputs,
             ChangesDeclared = declared.Changes,
             Kibana = await ClusterKibana.PlanAsync(context, roll.Cluster, checkout.Image, cancellation),
@@ -73,7 +73,9 @@ internal sealed class ClusterComparison(StageContext context, PlannedCheckout ch
         };
     }
 
-    /// <summary>A guard has reported the refusal, and the plan shows the rest.</summary>
+    /// <summary>
+    /// Returns null if this part of the plan was refused. A guard has already reported why, and the other parts are still shown.
+    /// </summary>
     private static async Task<T?> UnlessRefusedAsync<T>(Task<T> part) where T : class
     {
         try
@@ -95,12 +97,15 @@ internal sealed class ClusterComparison(StageContext context, PlannedCheckout ch
         return await checkout.PricedAsync(infra, whyNotAsk: null, cancellation);
     }
 
-    /// <summary>On an account only the stack knows what is there. Without it, everything would count as new.</summary>
-    /// <param name="stack">Null when its preview was refused.</param>
+    /// <summary>
+    /// Describes the resource changes. On real AWS they come from the stack's preview, because only the stack records which resources
+    /// exist.
+    /// </summary>
+    /// <param name="stack">The stack's preview, or null if the preview was refused.</param>
     private string DiffOf(InfraPlan infra, StackPlan? stack)
     {
         if (context.Settings.Cloud != CloudKind.Aws) return infra.RenderDiff();
-        if (stack is null) return "What changes is not known, because the preview was refused.\n";
+        if (stack is null) return "The resource changes are unknown, because the preview was refused.\n";
         if (stack.Changes.Count == 0) return InfraPlan.NoChange;
 
         var changes = stack.Changes.OrderBy(change => PlanTree.Rank(change.Type));
@@ -108,7 +113,7 @@ internal sealed class ClusterComparison(StageContext context, PlannedCheckout ch
         return $"{StackUpdate.Describe(stack)}\n{string.Concat(lines)}";
     }
 
-    /// <summary>Returns the graph as it is once the leaving slots are gone.</summary>
+    /// <summary>Returns the resource graph as it will be after the slots that are being removed are gone.</summary>
     private async Task<ResourceGraph> DrainedAsync(InfraOutputs present)
     {
         var gone = new Released

@@ -5,25 +5,25 @@ using Quorum.Foundation;
 
 namespace Quorum.Pipeline;
 
-/// <param name="Roll">The roll's order with reasons; says why when it cannot be told yet.</param>
-/// <param name="Mermaid">Picture of the topology; also in <c>artifacts/topology.mmd</c>.</param>
-/// <param name="Kept">What a later plan is compared with.</param>
+/// <param name="Roll">The roll's steps with their reasons, or an explanation of why they are not known yet.</param>
+/// <param name="Mermaid">A diagram of the topology, which is also written to <c>artifacts/topology.mmd</c>.</param>
+/// <param name="Kept">The data that is saved for comparison with a later plan.</param>
 public sealed record DeploymentPlan(
     string Image, string Infra, string Roll, string Mermaid, bool Changes, KeptPlan Kept)
 {
-    /// <summary>Why Deploy would not carry it out; null when nothing stands in the way.</summary>
+    /// <summary>Why Deploy would refuse this plan, or null if it would not.</summary>
     public StageException? Refusal { get; init; }
 
-    /// <summary>What the folder <c>cluster/</c> would change; empty without one.</summary>
+    /// <summary>The changes from the folder <c>cluster/</c>. Empty if there is no such folder.</summary>
     public string Declared { get; init; } = "";
 
-    /// <summary>What would happen to Kibana; null when nothing would.</summary>
+    /// <summary>How Kibana would change, or null if it would not.</summary>
     internal string? Kibana { get; init; }
 
-    /// <summary>All that Deploy would do, in brief. It is empty only if Deploy would change nothing.</summary>
+    /// <summary>A short list of everything that Deploy would do. It is empty only if Deploy would change nothing.</summary>
     internal IReadOnlyList<PlanEffect> Effects { get; init; } = [];
 
-    /// <summary>What an administrator must do before a workflow can deploy this; null when nothing.</summary>
+    /// <summary>What an administrator must do before a workflow can deploy this plan, or null if no administrator is needed.</summary>
     internal string? Administrator { get; init; }
 
     internal IReadOnlyList<string> Warnings { get; init; } = [];
@@ -31,11 +31,11 @@ public sealed record DeploymentPlan(
     /// <summary>A sentence on what the checkout was compared with.</summary>
     internal string? Basis { get; init; }
 
-    /// <summary>The settings, files and definitions that change, in the words of the history.</summary>
+    /// <summary>The settings, files and definitions that change, worded as the History command shows them.</summary>
     internal IReadOnlyList<string> Differences { get; init; } = [];
 }
 
-/// <summary>What <c>artifacts/plan.json</c> keeps of a plan.</summary>
+/// <summary>The part of a plan that is saved in <c>artifacts/plan.json</c>.</summary>
 /// <param name="Tag">The image's tag, which is a hash of its content.</param>
 /// <param name="Graph">The resources.</param>
 /// <param name="Declared">A hash of each definition in <c>cluster/</c>.</param>
@@ -52,7 +52,7 @@ public sealed record KeptPlan(
     [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal string? KibanaTag { get; set; }
 
-    /// <summary>The version of Quorum that made the plan. Older releases wrote neither this nor what follows.</summary>
+    /// <summary>The Quorum version that created the plan. Plans from older releases lack this property and the properties below.</summary>
     [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal string? Release { get; set; }
 
@@ -68,7 +68,7 @@ public sealed record KeptPlan(
     [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal string? Security { get; set; }
 
-    /// <summary>The base image, if an account would refuse it for lack of a pin.</summary>
+    /// <summary>The base image if it is not pinned and so cannot be deployed to AWS. Otherwise null.</summary>
     [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal string? Unpinned { get; set; }
 
@@ -76,7 +76,7 @@ public sealed record KeptPlan(
     [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal Dictionary<string, string>? Revisions { get; set; }
 
-    /// <summary>The settings and the hashes that the history would keep.</summary>
+    /// <summary>The settings and hashes that the deployment history would record.</summary>
     [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal Dictionary<string, string>? Manifest { get; set; }
 }

@@ -9,7 +9,7 @@ using Quorum.Verification;
 
 namespace Quorum.Deploy.Planning;
 
-/// <summary>Makes the plan of a deployment, whatever the checkout is compared with. It only reads.</summary>
+/// <summary>Creates a deployment plan by comparing the checkout with the cluster or with an earlier plan. Changes nothing.</summary>
 internal sealed class DeploymentPlanner(StageContext context)
 {
     private readonly PlannedCheckout _checkout = new(context);
@@ -25,7 +25,7 @@ internal sealed class DeploymentPlanner(StageContext context)
         string[] goesBack = facts.WayBack is null ? [] : [$"This deployment {RemovalGuard.GoesBack} {facts.WayBack}."];
         var ofTheProfile = GivenSettings.OfTheProfile(Settings).Concat(TierOverlap.Warnings(Settings.Infra.Slots));
 
-        // A refusal ends the guards, so a later one may still need a name.
+        // Report unused overrides only if nothing was refused. A refusal skips later checks, which might have used them.
         var refusal = Problem.Refusal(facts.Problems);
         var warnings = facts.Problems.Where(problem => problem.IsWarning).Select(problem => problem.What);
         var unused = facts.Slots is not null && refusal is null ? Settings.Consent.Unused : [];
@@ -48,7 +48,7 @@ internal sealed class DeploymentPlanner(StageContext context)
         {
             var before = new EarlierCluster(Settings, earlier);
             return before.IsOfAnotherCluster
-                ? await UncomparedAsync("the earlier plan is of another cluster, which stays as it is", cancellation)
+                ? await UncomparedAsync("the earlier plan is for another cluster, which this deployment does not change", cancellation)
                 : await new PlanComparison(Settings, _checkout, before).ReadAsync(cancellation);
         }
 
@@ -57,11 +57,11 @@ internal sealed class DeploymentPlanner(StageContext context)
             : await new ClusterComparison(context, _checkout).ReadAsync(cancellation);
     }
 
-    /// <summary>Returns the effects with the worst first, because a reviewer may read only the first line.</summary>
+    /// <summary>Returns the deployment's effects, most destructive first, because a reviewer may read only the first line.</summary>
     private List<PlanEffect> EffectsOf(PlanFacts facts)
     {
         if (facts.Slots is null)
-            return [new($"bring it to {Words.Count(Settings.Infra.Slots.Count, "slot")} on Elasticsearch {Settings.ElasticsearchVersion}")];
+            return [new($"set up {Words.Count(Settings.Infra.Slots.Count, "slot")} on Elasticsearch {Settings.ElasticsearchVersion}")];
 
         List<PlanEffect> ofNodes =
         [
@@ -69,7 +69,7 @@ internal sealed class DeploymentPlanner(StageContext context)
             .. PlanEffect.OfSlots(facts.Slots, Settings.Infra.Slots, facts.Restarts),
         ];
 
-        // Beside a change of the nodes, new outputs go without saying.
+        // Do not mention changed stack outputs if the nodes change, because that implies them.
         var ofStack = facts.Stack is null
             ? [new("change the infrastructure")]
             : PlanEffect.OfStack(facts.Stack.Steps, facts.ChangesOutputs && ofNodes is []);
@@ -79,29 +79,29 @@ internal sealed class DeploymentPlanner(StageContext context)
             .. PlanEffect.If(ofNodes is [] && facts.Rolls, "run the roll below"),
             .. PlanEffect.If(ofNodes is [] && facts.PushesImage, "push a new image"),
             .. ofStack,
-            .. PlanEffect.If(facts.ChangesDeclared, "change cluster/"),
+            .. PlanEffect.If(facts.ChangesDeclared, "apply changes from cluster/"),
             .. PlanEffect.If(facts.Kibana is not null, "change Kibana"),
             .. facts.Others,
         ];
         if (effects is []) return [];
 
-        return [.. PlanEffect.OfRemovals(facts.Removals), .. PlanEffect.If(facts.WayBack is not null, "go back"), .. effects];
+        return [.. PlanEffect.OfRemovals(facts.Removals), .. PlanEffect.If(facts.WayBack is not null, "revert commits"), .. effects];
     }
 
-    /// <summary>Without anything to compare with, a plan still tells the resources and their cost.</summary>
+    /// <summary>Creates a plan when there is nothing to compare with. The plan still shows the resources and their cost.</summary>
     private async Task<PlanFacts> UncomparedAsync(string why, CancellationToken cancellation)
     {
         var infra = await InfraPlan.MakeAsync(Settings, cancellation);
-        infra = await _checkout.PricedAsync(infra, "no account answers", cancellation);
+        infra = await _checkout.PricedAsync(infra, "no AWS account is reachable", cancellation);
 
         var image = _checkout.Image.Name(await _checkout.Image.TagAsync(cancellation));
         var declared = await _checkout.Declarations.PlanAsync(cluster: null, cancellation);
         var version = VersionGuards.Judge(new VersionStep(Settings, Running: []));
-        var pin = _checkout.Image.MissingPin is { } missing ? Problem.Warning($"Deploy needs a pin first: {missing}") : null;
+        var pin = _checkout.Image.MissingPin is { } missing ? Problem.Warning($"Deploy needs a pinned base image: {missing}") : null;
         return new(infra, image, infra.Render(), $"not known yet: {why}{Environment.NewLine}", declared.Text)
         {
             Problems = [.. new[] { version, pin }.OfType<Problem>()],
-            Basis = $"Compared with nothing, because {why.TrimEnd('.')}.",
+            Basis = $"This plan was not compared with a deployed cluster, because {why.TrimEnd('.')}.",
         };
     }
 

@@ -17,7 +17,9 @@ internal sealed class EarlierCluster(QuorumSettings settings, KeptPlan earlier)
 
     public StackPlace Place { get; } = new(settings);
 
-    /// <summary>The settings name another cluster in another stack, which leaves the earlier one alone.</summary>
+    /// <summary>
+    /// Whether the settings specify a different cluster in a different stack, so that deploying does not affect the earlier cluster.
+    /// </summary>
     public bool IsOfAnotherCluster => !Place.IsOf(Owner) && !Home.MayBe(Place.Home);
 
     public InfraOutputs? Present =>
@@ -32,7 +34,10 @@ internal sealed class EarlierCluster(QuorumSettings settings, KeptPlan earlier)
 
     public StackHome Home => StackHome.Of(Graph.Stack, Setting("stateBackend"));
 
-    /// <summary>An account takes no image without a pin, so the version of such a plan has never run.</summary>
+    /// <summary>
+    /// The Elasticsearch version that is assumed to be running. Empty if the earlier plan's base image was unpinned, because such a plan
+    /// cannot have been deployed to AWS.
+    /// </summary>
     public string[] Running => earlier is { Version: { } version, Unpinned: null } ? [version] : [];
 
     private string Setting(string key) => Graph.Config.GetValueOrDefault(key, "");

@@ -4,7 +4,9 @@ using Quorum.Smoke;
 
 namespace Quorum.Pipeline;
 
-/// <summary>Reads the file of <c>--since</c>. Without a path there is no result; a wrong file is bad input.</summary>
+/// <summary>
+/// Reads the file that <c>--since</c> specifies. Returns null if no path is given, and reports an invalid file as an input error.
+/// </summary>
 public static class EarlierResult
 {
     public const string Parameter = ResultFile.Parameter;

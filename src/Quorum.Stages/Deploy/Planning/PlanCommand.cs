@@ -7,8 +7,8 @@ using Quorum.Running;
 namespace Quorum.Deploy.Planning;
 
 /// <summary>
-/// Prints what Deploy would do, keeps it in <c>artifacts/</c>, and adds it to the summary in Actions. It fails when
-/// Deploy would be refused.
+/// Prints what Deploy would do, saves the plan in <c>artifacts/</c>, and adds it to the GitHub Actions job summary. Fails if Deploy would
+/// be refused.
 /// </summary>
 /// <param name="Since">
 /// The file of an earlier plan to compare with. Without it, the plan compares with the cluster.
@@ -27,13 +27,13 @@ internal sealed record PlanCommand(string Root, string? Since) : View
         run.Context.Artifacts.WriteJson("plan.json", plan.Kept, PlanJson.Default.KeptPlan);
         var picture = run.Context.Artifacts.WriteText("topology.mmd", plan.Mermaid);
 
-        // The first line of a long plan has left the screen by now.
+        // Repeat the headline, because a long plan has scrolled it off the screen.
         run.Output.Say($"{text.Headline}; topology as Mermaid in {Path.GetRelativePath(Root, picture)}");
 
         if (github.IsActive) github.AppendSummary(text.ForSummary());
         if (plan.Refusal is not null) throw plan.Refusal;
 
-        // This is no failure: the change may be right, and a check that stays red could never be merged.
+        // Needing an administrator is only a warning: the change may be correct, and a failed check would block the merge forever.
         if (plan.Administrator is not null)
             github.Annotate(AnnotationLevel.Warning, plan.Administrator, $"{run.Settings.ClusterName} needs an administrator");
     }
@@ -42,7 +42,7 @@ internal sealed record PlanCommand(string Root, string? Since) : View
     {
         if (commit is null) return "";
 
-        // A workflow puts folders of its own into the checkout.
+        // Skip this check in a workflow, which adds its own folders to the checkout.
         var hasEdits = !isWorkflow && new Checkout(Root).IsDirty();
         return $" at {Checkout.Short(commit)}{(hasEdits ? " with uncommitted changes" : "")}";
     }

@@ -15,8 +15,8 @@ using Quorum.Stack.Engines;
 namespace Quorum.Deploy.Planning;
 
 /// <summary>
-/// Gathers the facts of a plan from an earlier plan, which is taken as deployed. It asks no account: the guards of a
-/// deployment get what they need from that plan.
+/// Gathers the data for a plan by comparing with an earlier plan, which is assumed to be deployed. AWS is not queried: the guards also get
+/// their data from the earlier plan.
 /// </summary>
 internal sealed class PlanComparison(QuorumSettings settings, PlannedCheckout checkout, EarlierCluster before)
 {
@@ -26,16 +26,16 @@ internal sealed class PlanComparison(QuorumSettings settings, PlannedCheckout ch
     {
         var final = FinalSettings();
         var infra = await InfraPlan.MakeAsync(final, cancellation, _earlier.Graph.GetRawText());
-        infra = await checkout.PricedAsync(infra, "--since asks no account", cancellation);
+        infra = await checkout.PricedAsync(infra, "--since does not query AWS", cancellation);
         var stack = BalancerGuard.WithReplacement(StackPlan.Between(before.Graph, infra.Graph), before.Graph, final.Infra);
 
         var tag = await checkout.Image.TagAsync(cancellation);
         var kept = await checkout.KeepAsync(tag, infra, cancellation);
-        var image = tag == _earlier.Tag ? "the same as before" : $"it changes, and gets the tag {checkout.Image.Name(tag)}";
+        var image = tag == _earlier.Tag ? "the same as before" : $"the image changes, and gets the tag {checkout.Image.Name(tag)}";
         var restarts = Restarts(new(settings, infra.Graph, tag), tag).ToList();
         var roll = restarts is []
             ? "no slot restarts\n"
-            : $"{Words.List(restarts.Select(note => note.Slot))} restart, in an order that only the cluster can tell\n";
+            : $"{Words.List(restarts.Select(note => note.Slot))} restart, in an order that depends on the cluster's state\n";
 
         return new(infra, image, infra.RenderComparison(), roll, checkout.Declarations.Since(_earlier.Declared, _earlier.Values))
         {
@@ -63,7 +63,7 @@ internal sealed class PlanComparison(QuorumSettings settings, PlannedCheckout ch
         return cuts.Concat(gone.Select(id => new Removal(id.StartsWith("user ", StringComparison.Ordinal) ? "disable" : "remove", id)));
     }
 
-    /// <summary>Returns the settings of the stack's last update, when the leaving slots are empty.</summary>
+    /// <summary>Returns the settings for the deployment's final stack update, after the slots to be removed have been drained.</summary>
     private QuorumSettings FinalSettings()
     {
         if (before.Present is null) return settings;
@@ -95,18 +95,18 @@ internal sealed class PlanComparison(QuorumSettings settings, PlannedCheckout ch
         var moves = before.Present?.Kibana?.HasAddressOf(settings.Infra) == false;
         var resizes = before.Present?.Kibana is { } kibana && (kibana.MemoryGiB ?? KibanaSize.LeastGiB) != settings.Infra.KibanaMemory;
         if (tag is not null && tag == _earlier.KibanaTag && resizes) return $"a new task, with {settings.Infra.KibanaMemory} GiB";
-        if (tag == _earlier.KibanaTag) return moves ? "a new task, for another address" : null;
+        if (tag == _earlier.KibanaTag) return moves ? "a new task, because the address changes" : null;
         if (tag is null) return "removed";
 
-        return _earlier.KibanaTag is null ? "added" : "a new task, for another image";
+        return _earlier.KibanaTag is null ? "added" : "a new task, because the image changes";
     }
 
     private string Basis()
     {
-        var plan = _earlier.Commit is null ? "the earlier plan" : $"the plan of {Checkout.Short(_earlier.Commit)}";
-        var basis = $"Compared with {plan}, which is taken as deployed. No account was asked.";
+        var plan = _earlier.Commit is null ? "the earlier plan" : $"the plan of commit {Checkout.Short(_earlier.Commit)}";
+        var basis = $"Compared with {plan}, which is assumed to be deployed. AWS was not queried.";
         return _earlier.Release is not null
             ? basis
-            : $"{basis} An older release made that plan, so Elasticsearch's version and some restarts are not compared.";
+            : $"{basis} An older Quorum release created that plan, so a change of Elasticsearch's version and some restarts are not shown.";
     }
 }

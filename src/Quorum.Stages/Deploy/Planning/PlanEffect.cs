@@ -6,19 +6,19 @@ using Quorum.Rollout;
 
 namespace Quorum.Deploy.Planning;
 
-/// <summary>One thing that a deployment does, as the top of a plan says it.</summary>
-/// <param name="Brief">Follows "Deploy would" in the first line.</param>
-/// <param name="Lines">Stand below the first line, and name the slots.</param>
+/// <summary>One effect of a deployment, as shown in the summary at the top of a plan.</summary>
+/// <param name="Brief">The phrase that follows "Deploy would" in the headline.</param>
+/// <param name="Lines">The detail lines below the headline, which list the affected slots.</param>
 internal sealed record PlanEffect(string Brief, params string[] Lines)
 {
-    /// <param name="running">Has several versions in the middle of an upgrade, and none at first.</param>
+    /// <param name="running">The running versions. There are several during an upgrade, and none before the first deployment.</param>
     public static IEnumerable<PlanEffect> OfVersion(IEnumerable<string> running, string wanted) =>
         from version in running.Except([wanted])
         let verb = ElasticsearchVersion.Parse(wanted) < ElasticsearchVersion.Parse(version) ? "downgrade" : "upgrade"
         select new PlanEffect($"{verb} Elasticsearch {version} → {wanted}");
 
-    /// <summary>Returns the slots that come, go, get a larger volume, and restart.</summary>
-    /// <param name="restarts">A slot with several reasons is named once, with all of them.</param>
+    /// <summary>Returns the effects for slots that are added, removed, given a larger volume or restarted.</summary>
+    /// <param name="restarts">The reasons for restarts. A slot with several reasons is listed once, with all its reasons.</param>
     public static IEnumerable<PlanEffect> OfSlots(
         IReadOnlyList<SlotOutputs> present, IReadOnlyList<SlotSpec> declared, IEnumerable<SlotNote> restarts)
     {
@@ -50,7 +50,10 @@ internal sealed record PlanEffect(string Brief, params string[] Lines)
         return [new($"change {Words.Count(resources, "resource")}")];
     }
 
-    /// <summary>Returns the worst removal, with a line for each if there are more. Slots and Kibana have effects of their own.</summary>
+    /// <summary>
+    /// Returns one effect with the most serious removal as its headline, and a line per removal if there are several. Removals of slots and
+    /// Kibana are reported separately.
+    /// </summary>
     public static IEnumerable<PlanEffect> OfRemovals(IEnumerable<Removal> removals)
     {
         var losses = removals.Where(removal => removal.Verb is not (Removal.OfSlot or "remove Kibana"))
@@ -75,26 +78,31 @@ internal sealed record PlanEffect(string Brief, params string[] Lines)
     }
 }
 
-/// <summary>A slot, and what a plan says of it.</summary>
+/// <summary>A slot, and the plan's note about it, such as the reason for a restart.</summary>
 internal sealed record SlotNote(string Slot, string Note)
 {
     public const string NewImage = "for the new image", NewDefinition = "for a new task definition";
     public const string NewInstance = "for an instance of the new type", NewRoles = "for new roles";
-    public const string NewCertificate = "for the certificate of port 9200";
+    public const string NewCertificate = "for the new certificate on port 9200";
 
     public static IEnumerable<SlotNote> Each(IEnumerable<string> slots, string note) =>
         slots.Select(slot => new SlotNote(slot, note));
 
-    /// <summary>Most reasons imply a new task definition, so that reason is given only when there is no other.</summary>
+    /// <summary>
+    /// Joins a slot's restart reasons. A new task definition is mentioned only if it is the sole reason, because most other reasons imply
+    /// it.
+    /// </summary>
     public static SlotNote Joined(string slot, IEnumerable<string> reasons) =>
         new(slot, string.Join(", and ", reasons.Except([NewDefinition]).DefaultIfEmpty(NewDefinition)));
 
-    /// <summary>Names the setting behind a new task definition, where it is one of the slot's own.</summary>
+    /// <summary>
+    /// Replaces the generic reason "new task definition" with the cause, if the slot's roles, heap size or attributes changed.
+    /// </summary>
     public SlotNote WithItsCause(SlotOutputs now, SlotSpec next)
     {
         if (Note != NewDefinition) return this;
         if (!now.Roles.SequenceEqual(next.Roles)) return this with { Note = NewRoles };
-        if (now.HeapMiB != next.HeapMiB) return this with { Note = "for a new heap" };
+        if (now.HeapMiB != next.HeapMiB) return this with { Note = "for a new heap size" };
 
         return now.Attributes.ToHashSet().SetEquals(next.Attributes) ? this : this with { Note = "for new attributes" };
     }

@@ -7,20 +7,20 @@ using Quorum.Stack.Engines;
 namespace Quorum.Deploy.Planning;
 
 /// <summary>
-/// What is known when a checkout is compared with a cluster, with an earlier plan or with nothing.
-/// <see cref="DeploymentPlanner"/> makes every plan from this.
+/// The data from which <see cref="DeploymentPlanner"/> builds a plan. It comes from comparing the checkout with a cluster or an earlier
+/// plan, or from the checkout alone.
 /// </summary>
-/// <param name="Image">This and the next three are the texts of the plan's sections.</param>
+/// <param name="Image">The text of the plan's image section. Resources, Roll and Declared are the texts of the other sections.</param>
 internal sealed record PlanFacts(InfraPlan Infra, string Image, string Resources, string Roll, string Declared)
 {
-    /// <summary>Null when the checkout is compared with nothing.</summary>
+    /// <summary>The current slots, or null if there is no cluster or earlier plan to compare with.</summary>
     public IReadOnlyList<SlotOutputs>? Slots { get; init; }
 
     public IReadOnlyList<string> Versions { get; init; } = [];
 
     public IReadOnlyList<SlotNote> Restarts { get; init; } = [];
 
-    /// <summary>The roll has steps, also where it restarts nothing.</summary>
+    /// <summary>Whether the roll has any steps, including steps that restart no node.</summary>
     public bool Rolls { get; init; }
 
     public bool PushesImage { get; init; }
@@ -40,15 +40,15 @@ internal sealed record PlanFacts(InfraPlan Infra, string Image, string Resources
     /// <inheritdoc cref="RemovalGuard.WayBackAsync"/>
     public string? WayBack { get; init; }
 
-    /// <summary>The effects that only this kind of comparison can see.</summary>
+    /// <summary>Additional effects that depend on the kind of comparison, such as replaced API keys or a new Quorum release.</summary>
     public IReadOnlyList<PlanEffect> Others { get; init; } = [];
 
     /// <summary>The refusals and the warnings.</summary>
     public IReadOnlyList<Problem> Problems { get; init; } = [];
 
-    /// <summary>Says what the plan could not compare or check.</summary>
+    /// <summary>A note on what the plan could not compare or check.</summary>
     public string? Basis { get; init; }
 
-    /// <summary>The settings, files and definitions that change, in the words of the history.</summary>
+    /// <summary>The settings, files and definitions that change, worded as the History command shows them.</summary>
     public IReadOnlyList<string> Differences { get; init; } = [];
 }

@@ -20,11 +20,13 @@ internal sealed class PlanText(DeploymentPlan plan, string subject)
 
     private string Effects => Words.List(plan.Effects.Select(effect => effect.Brief));
 
-    /// <summary>The headline of a refused plan has no room for its effects, so they all get a line.</summary>
+    /// <summary>
+    /// The lines below the headline. For a refused plan they list every effect, because the headline shows only the refusal.
+    /// </summary>
     private IEnumerable<string> Lines =>
         plan.Effects.SelectMany(effect => effect.Lines is [] && plan.Refusal is not null ? [effect.Brief] : effect.Lines);
 
-    /// <summary>An administrator is refused too, so a refused plan asks for none.</summary>
+    /// <summary>The plan's warnings. A refused plan does not ask for an administrator, who would be refused too.</summary>
     private IEnumerable<string> Warnings =>
         plan is { Refusal: null, Administrator: { } needed } ? [needed, .. plan.Warnings] : plan.Warnings;
 
@@ -61,7 +63,7 @@ internal sealed class PlanText(DeploymentPlan plan, string subject)
         foreach (var line in Lines) text.Append($"- {Markdown.Inline(line)}\n");
         if (plan.Basis is not null) text.Append($"\n{Markdown.Inline(plan.Basis)}\n");
 
-        // The reasons of a refusal follow this text, and a long plan must not push them off the screen.
+        // Collapse a refused plan, so that it does not push the reasons for the refusal off the screen.
         text.Append($"\n<details{(plan.Refusal is null ? " open" : "")}><summary>The whole plan</summary>\n\n");
         foreach (var (title, section) in Sections) text.Append($"### {title}\n\n{Markdown.Block(section)}\n");
         return text.Append($"{Markdown.Block(plan.Mermaid, "mermaid")}\n</details>\n\n").ToString();

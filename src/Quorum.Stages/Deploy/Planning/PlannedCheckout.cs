@@ -13,7 +13,7 @@ using Quorum.Settings;
 
 namespace Quorum.Deploy.Planning;
 
-/// <summary>What every plan knows of its checkout, whatever it is compared with.</summary>
+/// <summary>The parts of a plan that depend only on the checkout, such as the image and the declared definitions.</summary>
 internal sealed class PlannedCheckout(StageContext context)
 {
     public PlannedImage Image { get; } = new(context);
@@ -22,7 +22,7 @@ internal sealed class PlannedCheckout(StageContext context)
 
     private QuorumSettings Settings => context.Settings;
 
-    /// <summary>Returns what a later plan is compared with.</summary>
+    /// <summary>Returns the data to save for comparison with a later plan.</summary>
     public async Task<KeptPlan> KeepAsync(string tag, InfraPlan infra, CancellationToken cancellation) =>
         new(tag, JsonElement.Parse(infra.Json), Declarations.Hashes)
         {
@@ -50,8 +50,8 @@ internal sealed class PlannedCheckout(StageContext context)
     }
 
     /// <summary>
-    /// Says which steps the deploy role would be refused. It is null when there are none, and for a cluster that only
-    /// people deploy.
+    /// Returns a warning about the resources that the deploy role has no permission to change. Returns null if there are none, or if the
+    /// cluster has no deploy role.
     /// </summary>
     public string? ForAnAdministrator(IReadOnlyList<PlannedStep> steps)
     {
@@ -62,6 +62,6 @@ internal sealed class PlannedCheckout(StageContext context)
 
         var command = Advice.ProvisionInfra.With("--profile", Settings.Profile);
         return $"The deploy role may not change {Words.List(byHand, shown)}. No workflow can deploy this commit "
-            + $"until an administrator of the account has run this from it: {command}";
+            + $"until an administrator of the account checks it out and runs {command}";
     }
 }

@@ -7,15 +7,15 @@ using Quorum.Status;
 
 namespace Quorum.Deploy.Planning;
 
-/// <summary>What a plan says of the list of all that ends.</summary>
+/// <summary>Provides a plan's warnings and effects for things that expire, such as certificates and API keys.</summary>
 internal sealed class PlannedEndings(EndingList list)
 {
-    /// <summary>All that is due, but for the keys that the deployment replaces.</summary>
+    /// <summary>Warnings about everything that expires soon, except the API keys that the deployment replaces.</summary>
     public IEnumerable<string> Warnings => (list with { All = [.. list.All.Except(ReplacedKeys)] }).Warnings;
 
     private IEnumerable<Ending> ReplacedKeys => list.Due.Where(ending => ending is { Kind: KeyEndings.Kind, ByDeploy: true });
 
-    /// <param name="cluster">Null when it has no stack yet.</param>
+    /// <param name="cluster">The cluster, or null if it has no stack yet.</param>
     public static async Task<PlannedEndings> ReadAsync(
         StageContext context, ProvisionedCluster? cluster, CancellationToken cancellation)
     {
@@ -25,12 +25,12 @@ internal sealed class PlannedEndings(EndingList list)
         return new(await new EndingsReader(cluster).ReadAsync(cancellation));
     }
 
-    /// <summary>Returns what happens to the keys. The roll's own preview has the certificates.</summary>
-    /// <param name="changesFolder">True when <c>cluster/</c> changes, which may take a login or its key away.</param>
+    /// <summary>Returns the effects on API keys. Certificates are covered by the roll's preview.</summary>
+    /// <param name="changesFolder">True if <c>cluster/</c> changes, which may remove a login or its key.</param>
     public IEnumerable<PlanEffect> Effects(bool changesFolder)
     {
-        var unless = changesFolder ? ", unless cluster/ takes it away" : "";
-        var what = $"Deploy replaces it{unless}; then restart what uses it";
+        var unless = changesFolder ? ", unless a change in cluster/ removes it" : "";
+        var what = $"Deploy replaces it{unless}; then restart the applications that use the key";
         string[] lines = [.. ReplacedKeys.Select(key => $"{key.Describe(list.Now)}: {what}")];
         return lines is [] ? [] : [new($"replace {Words.Count(lines.Length, "API key")}", lines)];
     }

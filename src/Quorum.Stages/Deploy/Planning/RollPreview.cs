@@ -20,16 +20,19 @@ using Quorum.Status;
 
 namespace Quorum.Deploy.Planning;
 
-/// <summary>What RollService would do, step by step, or why that cannot be told yet.</summary>
-/// <param name="Refusal">Why the cluster cannot take the declared shape.</param>
+/// <summary>What RollService would do, step by step, or why the steps are not known yet.</summary>
+/// <param name="Refusal">Why the cluster cannot be changed to the declared slots.</param>
 internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? Cluster, StageException? Refusal = null)
 {
-    public const string NoRollTakesIt = "No roll takes this step, even if it is allowed by name";
+    public const string NoRollTakesIt = "A roll cannot make this version change, even with --allow-versions";
 
-    /// <summary>Stands for a digest that is known only after the push. A roll's order does not depend on it.</summary>
+    /// <summary>A placeholder for the image digest, which is known only after the push. The roll's order does not depend on it.</summary>
     private const string UnknownDigest = "sha256:0000000000000000000000000000000000000000000000000000000000000000";
 
-    /// <summary>Stands for the name of a load balancer that is still to be made. A task only asks whether there is one.</summary>
+    /// <summary>
+    /// A placeholder for the name of a load balancer that does not exist yet. A task definition depends only on whether there is a load
+    /// balancer.
+    /// </summary>
     private const string UnknownBalancer = "planned.invalid";
 
     private const string ForTheRenewal = "to renew the certificates";
@@ -37,18 +40,18 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
     /// <summary>The running slots that get a new task.</summary>
     public IReadOnlyList<SlotNote> Restarts { get; private init; } = [];
 
-    /// <summary>Says that a rollback stands, so that the nodes keep their configuration. It is null when none does.</summary>
+    /// <summary>
+    /// A warning that a rollback is in effect and the nodes keep their configuration, or null if no rollback is in effect.
+    /// </summary>
     public string? Held { get; private init; }
 
-    /// <summary>The rule that would halt the roll before its first stop.</summary>
+    /// <summary>The rule that would halt the roll before any node is stopped.</summary>
     public Finding? Halt { get; init; }
 
     /// <summary>The first rule that the roll would have to wait for.</summary>
     public Finding? Wait { get; private init; }
 
-    /// <summary>
-    /// Makes the preview. It only reads, as the smoke user, so that read-only rights are enough for a plan.
-    /// </summary>
+    /// <summary>Creates the preview. It logs in as the smoke test's user and only reads, so a plan needs only read permissions.</summary>
     /// <param name="cluster">Null unless the run has already found the cluster.</param>
     public static async Task<RollPreview> MakeAsync(
         StageContext context, ProvisionedCluster? cluster, PlannedImage build, CancellationToken cancellation)
@@ -125,7 +128,7 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
         var roll = await RestartsAsync(context, cluster, image, steps, lives?.NextRenewal, cancellation);
         var types = await new NewInstanceTypes(context, cluster).FindAsync(cancellation);
         var getsCertificate = await SwitchesCertificateAsync(context, cancellation);
-        string[] certificate = getsCertificate ? ["give port 9200 another certificate, once the applications know its CA"] : [];
+        string[] certificate = getsCertificate ? ["switch port 9200 to the new certificate, once the applications trust its CA"] : [];
         List<string> changes =
         [
             .. certificate,
@@ -168,7 +171,7 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
             .. SlotNote.Each(getsCertificate ? staying : [], SlotNote.NewCertificate),
         ];
 
-        // New slots and larger volumes come before the restarts, and may end what blocks them now.
+        // Slots are added and volumes are grown before any restart, which may resolve whatever blocks the restarts now.
         var keepsShape = steps.Count == 0 && !LargerVolumes(context, cluster.Infra).Any();
         return new(text, rolls, cluster, refusal)
         {
@@ -181,7 +184,7 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
     private static Task<StageException?> SecondVolumeAsync(StageContext context, IEnumerable<string> slots, CancellationToken stop) =>
         new SecondVolumes(context.Aws.Ec2, context.Settings, stop).RefusalAsync([.. slots]);
 
-    /// <summary>A version that is allowed by name passes the first stages, but the roll's rule may still refuse it.</summary>
+    /// <summary>Refuses a version change that AllowVersions permits but that the roll's upgrade rule would still reject.</summary>
     private static StageException? AllowedInVain(StageContext context, RollPlan? roll)
     {
         if (roll is null || context.Settings.AllowVersions.Count == 0) return null;
@@ -190,7 +193,10 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
         return path is null ? null : ShapeChange.Refusal(NoRollTakesIt, [path]);
     }
 
-    /// <summary>A plan may not read the team's certificate, so it sees only that the cluster gets one or loses it.</summary>
+    /// <summary>
+    /// Returns whether the cluster starts or stops using the team's own certificate. A plan has no permission to read that certificate, and
+    /// so cannot detect a replacement.
+    /// </summary>
     private static async Task<bool> SwitchesCertificateAsync(StageContext context, CancellationToken cancellation)
     {
         var wantsOwn = context.Settings.Infra.HttpsCertificate.Length > 0;
@@ -204,7 +210,7 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
 
         var restarts = roll is { NothingToDo: false } ? $"{roll}" : "";
         var numbered = changes.Select((change, index) => $"{index + 1,3}. {change}\n");
-        return $"{restarts}to the declared slots:\n{string.Concat(numbered)}";
+        return $"{restarts}steps to reach the declared slots:\n{string.Concat(numbered)}";
     }
 
     /// <summary>Plans the roll of the slots that stay and keep their roles. Returns null when there are none.</summary>
@@ -219,7 +225,7 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
         var staying = StayingSlots(context, cluster.Infra, reshaped);
         if (staying.Count == 0) return null;
 
-        // Reshaped slots count for the zones that a revision names, but get no revision themselves.
+        // Slots that are being reshaped get no new revision, but still count towards the list of zones in the other slots' revisions.
         var others = cluster.Infra.Slots
             .Where(slot => reshaped.Contains(slot.Name))
             .Select(slot => slot with { Leaving = true });
@@ -242,7 +248,7 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
         var whole = DeclaredAttributes.Add(new(goal.ClusterName, members), context.Settings);
         var seen = await cluster.ObserveAsync(whole, ClusterUse.Smoke, cancellation);
 
-        // As in a deployment, the marks of a reshaping do not stand in the roll's way.
+        // Ignore the exclusions that reshaping has set, as a real deployment does, so that they do not block the roll.
         var unmarked = seen with { Cluster = new Marks(seen.Cluster, whole).Hidden(running) };
         return Planner.PlanRoll(unmarked, whole, RollPolicies.For(context.Settings));
     }

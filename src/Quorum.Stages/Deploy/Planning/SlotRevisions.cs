@@ -9,10 +9,10 @@ using Quorum.Stack.Graph;
 namespace Quorum.Deploy.Planning;
 
 /// <summary>
-/// Makes the slots' task definitions as a roll does, but without an account. What only the account knows gets a fixed
-/// value, so two hashes differ only if the two checkouts give the slot different revisions.
+/// Builds the slots' task definitions as a roll does, but without AWS access. Values that would come from AWS are fixed, so a slot's hash
+/// differs between two checkouts only if the slot would get a different revision.
 /// </summary>
-/// <param name="tag">The tag of the image, which stands for its digest.</param>
+/// <param name="tag">The image's tag, which is used in place of its digest.</param>
 internal sealed class SlotRevisions(QuorumSettings settings, ResourceGraph graph, string tag)
 {
     private readonly InfraOutputs? _infra = StackSlots.Of(graph);
@@ -27,7 +27,7 @@ internal sealed class SlotRevisions(QuorumSettings settings, ResourceGraph graph
         var https = graph.Config.GetValueOrDefault("httpsCertificate", "");
         var secrets = new TaskSecrets(_infra!, TlsState.First with { Https = https == "" ? null : https });
 
-        // A task of the embedded AWS mounts a folder of the checkout, and each checkout has another.
+        // Clear the checkout's path so that it does not affect the hash: tasks on the embedded AWS mount a folder below that path.
         var spec = new TaskDefinitionSpec(settings with { Root = "" }, _infra!, image, secrets);
         return ShortHash.Of(TaskDefinitionContent.Of(spec.For(slot, address: null)));
     }
