@@ -48,7 +48,7 @@ internal sealed class TerminalMarkdown(int columns, Func<string, string?> follow
         _ => " ",
     };
 
-    /// <summary>Returns the text that a diagram has for screen readers, because its source is hard to read.</summary>
+    /// <summary>Returns a diagram's description for screen readers. The diagram's source would be hard to read in a terminal.</summary>
     private static string Description(FencedCodeBlock picture)
     {
         var parts = picture.Lines.ToString().Split("accDescr:");

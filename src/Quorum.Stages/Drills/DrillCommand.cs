@@ -9,7 +9,7 @@ using Quorum.Settings;
 
 namespace Quorum.Drills;
 
-/// <summary>Breaks one thing on purpose, under load, and proves that the cluster recovers without a loss.</summary>
+/// <summary>Injects one fault while the cluster is under load, and verifies that the cluster recovers without data loss.</summary>
 /// <param name="DrillSlot">The slot, or the zone for a zone drill. Null lets the drill choose.</param>
 internal sealed record DrillCommand(string? DrillKind, string? DrillSlot, bool WriteProbe) : Command
 {
@@ -22,8 +22,8 @@ internal sealed record DrillCommand(string? DrillKind, string? DrillSlot, bool W
     public override void Check() => ReadKind();
 
     /// <summary>
-    /// A drill that fails has mended its damage. The damage of an interrupted one is mended here, in case this run
-    /// failed before it could. If that fails too, the record stays.
+    /// Removes the fault that an earlier, interrupted drill injected, in case this run failed before removing it. If the removal fails too,
+    /// the record of unfinished work is kept. A drill that fails without an interruption has already removed its own fault.
     /// </summary>
     public override async Task<bool> LeavesWorkAsync(CommandRun run, Exception failure)
     {
@@ -57,8 +57,8 @@ internal sealed record DrillCommand(string? DrillKind, string? DrillSlot, bool W
         {
             await exercise.EndAsync(run.Cancellation);
             return StageOutcome
-                .Changed(Name, $"ended the interrupted drill on {Words.List(slots)}; the cluster is green")
-                .Warn("that drill has proved nothing; the next run begins a new one");
+                .Changed(Name, $"cleaned up after the interrupted drill on {Words.List(slots)}; the cluster is green")
+                .Warn("the interrupted drill has no result; the next run starts a new drill");
         }
 
         var result = await exercise.RunAsync(run.Cancellation);
@@ -81,7 +81,7 @@ internal sealed record DrillCommand(string? DrillKind, string? DrillSlot, bool W
     {
         var slot = DrillSlot ?? "a slot or zone that the drill chooses";
         var target = $"{slot} of {settings.ClusterName} ({ReadKind().Name()})";
-        var summary = $"would begin a write proof, break {target} and wait until it is green again";
+        var summary = $"would start test writes, inject a fault into {target} and wait until the cluster is green again";
         return StageOutcome.Planned(Name, summary);
     }
 
@@ -92,13 +92,13 @@ internal sealed record DrillCommand(string? DrillKind, string? DrillSlot, bool W
         if (!DrillKinds.Names.Contains(kind))
             throw new InputException([TypedText.OneOf(nameof(DrillKind), kind, DrillKinds.Names)]);
 
-        const string right = "expected true: a drill writes to an index of its own, to prove that nothing is lost";
+        const string right = "expected true: a drill writes to its own test index to prove that no data is lost";
         if (!WriteProbe) throw new InputException([new(nameof(WriteProbe), "false", right)]);
 
         return Enum.Parse<DrillKind>(kind, ignoreCase: true);
     }
 
-    /// <summary>Returns the slots to strike. It refuses a strike that the cluster would not survive.</summary>
+    /// <summary>Returns the slots to inject the fault into. Throws if the cluster would not survive their loss.</summary>
     private async Task<string[]> ChooseSlotsAsync(DrillKind kind, ProvisionedCluster cluster, CancellationToken cancellation)
     {
         var goal = cluster.PresentGoal;
@@ -111,13 +111,13 @@ internal sealed record DrillCommand(string? DrillKind, string? DrillSlot, bool W
         throw new StageException(
             $"The cluster would not survive the {kind.Name()} drill on {goal.Names(struck)}, "
                 + $"so nothing was done:{lines}",
-            $"repair it first ({Advice.Status} shows what is missing), or choose another slot with --drill-slot");
+            $"repair the cluster first ({Advice.Status} shows what is missing), or choose another slot with --drill-slot");
     }
 
     private StageException NoSuchSlot(DrillKind kind, Goal goal)
     {
         var orZone = kind is Drills.DrillKind.Zone ? " or zone" : "";
         var names = Words.List(goal.Slots.Select(slot => slot.Name));
-        return new($"DrillSlot = {DrillSlot}: there is no such slot{orZone}.", $"one of {names}");
+        return new($"DrillSlot = {DrillSlot}: there is no such slot{orZone}.", $"choose one of {names}");
     }
 }

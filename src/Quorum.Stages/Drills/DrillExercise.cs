@@ -51,7 +51,7 @@ internal sealed class DrillExercise(
         await using var proof = await WriterProof.StartAsync(client, load, clock, cancellation, steps);
         var started = await StartedAsync(cancellation);
         await clock.Delay(Before, cancellation);
-        told.Report(new(_names, $"{kind.Name()} drill: striking"));
+        told.Report(new(_names, $"{kind.Name()} drill: injecting the fault"));
         var (noticed, held) = await StrikeAsync(started, told, cancellation);
         var mended = clock.Now;
         told.Report(new(_names, "waiting until all nodes are back and the cluster is green"));
@@ -65,8 +65,8 @@ internal sealed class DrillExercise(
         return found.Proved
             ? result
             : throw new StageException(
-                $"The cluster is green again, but the write proof does not hold: {result}",
-                "the proof's indices are kept: compare their copies before you do anything else");
+                $"The cluster is green again, but the verification of the test writes failed: {result}",
+                "compare the shard copies of the test indices before you do anything else; these indices were kept");
     }
 
     /// <summary>
@@ -129,7 +129,7 @@ internal sealed class DrillExercise(
             _ => "no node was restarted",
         };
         throw new StageException(
-            $"The drill on {_names} proved nothing: {otherwise} within {NoticeWithin.TotalSeconds:0} s.",
+            $"The drill on {_names} had no visible effect: {otherwise} within {NoticeWithin.TotalSeconds:0} s.",
             $"{Advice.Logs} shows what the node did");
     }
 
@@ -138,9 +138,9 @@ internal sealed class DrillExercise(
         Elasticsearch.ClusterHealth? health = null;
         if (await new Wait("all nodes and a green cluster", GreenWithin, Poll, clock).UntilAsync(IsWholeAsync, cancellation)) return;
         var state = health is null
-            ? "it does not answer"
+            ? "it does not respond"
             : $"{health.Status.ToString().ToLowerInvariant()}, {health.NumberOfNodes} of {nodes} nodes, "
-                + $"{health.UnassignedShards} copies unassigned";
+                + $"{health.UnassignedShards} shard copies unassigned";
         throw new StageException(
             $"The cluster has not recovered {GreenWithin.TotalMinutes:0} min after the drill: {state}.",
             $"{Advice.Status}, then GET /_cluster/allocation/explain");

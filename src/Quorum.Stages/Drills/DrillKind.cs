@@ -3,11 +3,11 @@ namespace Quorum.Drills;
 /// <summary>What a drill does to the cluster.</summary>
 public enum DrillKind
 {
-    /// <summary>SIGKILL to one node's process.</summary>
+    /// <summary>One node's process is killed with SIGKILL.</summary>
     Node,
 
     /// <summary>
-    /// One slot's instance is terminated. Its group starts another, which attaches the slot's volume.
+    /// One slot's instance is terminated. Its Auto Scaling group starts a new instance, which attaches the slot's volume.
     /// </summary>
     Instance,
 

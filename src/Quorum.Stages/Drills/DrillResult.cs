@@ -15,6 +15,6 @@ public sealed record DrillResult(
     public string ToJson() => JsonSerializer.Serialize(this, DrillJson.Default.DrillResult);
 
     public override string ToString() => string.Create(CultureInfo.InvariantCulture,
-        $"{Kind} drill on {string.Join(", ", Slots)}: {Noticed}{(HeldSeconds > 0 ? $", for {HeldSeconds:0} s" : "")}; all back and green "
-            + $"after {SecondsToGreen:0.0} s; {Proof}");
+        $"{Kind} drill on {string.Join(", ", Slots)}: {Noticed}{(HeldSeconds > 0 ? $", for {HeldSeconds:0} s" : "")}; all nodes back "
+            + $"and cluster green after {SecondsToGreen:0.0} s; {Proof}");
 }

@@ -34,15 +34,15 @@ public static class DrillTarget
             if (shard.IsMounted || shard.HasStartedOutside(lost)) continue;
             problems.Add(shard.Copies.Length == 1 && !shard.Placed.IsEmpty
                 ? $"shard {shard} has no replica: its only copy is on {goal.Names(shard.Placed)}"
-                : shard.Placed.IsEmpty ? $"shard {shard} has no started copy already now"
+                : shard.Placed.IsEmpty ? $"shard {shard} has no started copy even before the drill"
                 : $"shard {shard} has no started in-sync copy outside {goal.Names(lost)}: it is on {goal.Names(shard.Placed)}");
         }
         var voters = cluster.Voters.Count + cluster.ForeignVoters + cluster.AbsentVoters;
         var (struck, left) = (cluster.Voters & lost, (cluster.Voters - lost).Count + cluster.ForeignVoters);
         if (left * 2 <= voters)
             problems.Add(
-                $"{left} of {voters} voters would be left ({goal.Names(struck)} {(struck.Count == 1 ? "votes" : "vote")}): no majority, no "
-                    + "master");
+                $"only {left} of {voters} voting nodes would be left without the {(struck.Count == 1 ? "vote" : "votes")} of "
+                    + $"{goal.Names(struck)}, which is not enough to elect a master");
         if (cluster.Health != HealthStatus.Green)
             problems.Add($"the cluster is {cluster.Health.ToString().ToLowerInvariant()}: a drill would make it worse");
         return problems;

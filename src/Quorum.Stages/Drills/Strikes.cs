@@ -33,8 +33,8 @@ internal sealed class Strikes(IAmazonEC2 ec2, QuorumSettings settings)
     {
         if (settings.Cloud == CloudKind.Aws && Faults.ContainsKey(kind))
             throw new StageException(
-                $"{kind.Name()}: a {kind.Name()} drill works inside an instance, which no ECS or EC2 call can do; on AWS choose the drill "
-                    + "instance or zone.",
+                $"A {kind.Name()} drill is not available on AWS, because no ECS or EC2 call can inject a fault inside an instance. "
+                    + "Only the drill kinds instance and zone are available there.",
                 $"to terminate the slot's instance instead: {Advice.Again.With("--drill-kind", "instance")}");
     }
 
@@ -58,7 +58,7 @@ internal sealed class Strikes(IAmazonEC2 ec2, QuorumSettings settings)
             var running = await ec2.TaggedAsync(settings.ClusterName, TaggedInstances.SlotTag, slots, ["running"], cancellation);
             if (running.Count != slots.Count)
                 throw new StageException(
-                    $"{string.Join(", ", slots)} should have {slots.Count} running instances, but {running.Count} run.",
+                    $"Expected {slots.Count} running instances for {string.Join(", ", slots)}, but found {running.Count}.",
                     Advice.Status);
             await ec2.TerminateInstancesAsync(
                 new TerminateInstancesRequest([.. running.Select(instance => instance.InstanceId)]), cancellation);
@@ -67,7 +67,7 @@ internal sealed class Strikes(IAmazonEC2 ec2, QuorumSettings settings)
         {
             throw new StageException(
                 $"The instances of {string.Join(", ", slots)} could not be terminated: {refused.Message}",
-                "a drill needs ec2:TerminateInstances on the slots' instances, which the deploy role lacks: use a role that has it",
+                "use a role that allows ec2:TerminateInstances on the slots' instances; the deploy role lacks this permission",
                 refused);
         }
     }
@@ -81,7 +81,8 @@ internal sealed class Strikes(IAmazonEC2 ec2, QuorumSettings settings)
             if (answer.IsSuccessStatusCode) continue;
             var body = await answer.Content.ReadFromJsonAsync<JsonObject>(cancellation);
             throw new StageException(
-                $"{fault} {slot}: {body?["message"] ?? answer.ReasonPhrase}", "fix the cause above, or choose another kind of drill");
+                $"The drill could not {fault} {slot}: {body?["message"] ?? answer.ReasonPhrase}",
+                "fix the cause above, or choose another kind of drill");
         }
     }
 }

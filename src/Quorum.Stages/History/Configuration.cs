@@ -10,7 +10,10 @@ using Quorum.Settings;
 
 namespace Quorum.History;
 
-/// <summary>What a checkout or a commit declares, as a manifest for each part. Each is read once, when it is first needed.</summary>
+/// <summary>
+/// The configuration that a checkout or a commit declares, with one manifest each for the stack, the nodes, the cluster definitions and
+/// Kibana. Each manifest is read once, on first use.
+/// </summary>
 internal sealed class Configuration(QuorumSettings settings)
 {
     public static readonly Item Platform = new(ItemKind.Setting, "ImagePlatform");
@@ -34,14 +37,17 @@ internal sealed class Configuration(QuorumSettings settings)
 
     private List<(Item, string)> Image => field ??= [.. ImageSettings(), .. FileItems.OfNodes(settings)];
 
-    /// <summary>A run that skips <c>ProvisionInfra</c> deploys its image to the stack's slots, and not to the declared ones.</summary>
+    /// <summary>
+    /// Returns the node manifest for the given slots. A run that skips <c>ProvisionInfra</c> deploys its image to the slots that exist in
+    /// the stack, which may differ from the declared slots.
+    /// </summary>
     public Manifest NodesOn(IEnumerable<PlannedNode> nodes)
     {
         var groups = nodes.OrderBy(node => node.Slot, StringComparer.Ordinal).GroupBy(node => node.Group);
         return new([.. Image, .. NeedsOfTheStack(), .. groups.SelectMany(GroupItems)]);
     }
 
-    /// <summary>These changes of the stack are complete only after a roll.</summary>
+    /// <summary>Lists the stack settings whose changes take full effect only after a roll.</summary>
     private IEnumerable<(Item, string)> NeedsOfTheStack()
     {
         if (settings.Infra.LoadBalancer) yield return (new(ItemKind.Shape, "the health check of the load balancer"), Manifest.Hash());
@@ -56,11 +62,11 @@ internal sealed class Configuration(QuorumSettings settings)
     {
         var infra = AmiLock.Pinned(settings);
 
-        // A group may have no key of its own.
+        // The names of the node groups are a separate item, because a group that sets no option would otherwise not be listed.
         yield return (new(ItemKind.Setting, nameof(infra.NodeGroups)), TextOf(infra.Groups.Select(each => each.Name)));
         foreach (var key in InfraConfigKeys.All.Where(key => !key.Option.ByPipeline && key.Property.Name != nameof(infra.NodeGroups)))
         {
-            // A boot command or the address of a state backend may hold a password.
+            // Boot commands and the URLs of the state backend and secrets provider may contain a password, so only a hash is stored.
             var value = key.Get(infra);
             var isHidden = key.Property.Name is nameof(infra.BootCommands) or nameof(infra.StateBackend) or nameof(infra.SecretsProvider);
             yield return (new(ItemKind.Setting, Setting.OfKey(key.Name)?.Parameter ?? key.Name), isHidden ? Manifest.Hash(value) : value);

@@ -6,7 +6,7 @@ using Quorum.Images.Config;
 
 namespace Quorum.History;
 
-/// <summary>Hashes a file without its blank lines and its lines of comment, so that a comment does not count as a change.</summary>
+/// <summary>Hashes a file without its blank lines and comment lines, so that editing a comment does not count as a change.</summary>
 internal static class FileHash
 {
     public static string Of(string path, FileContent content)

@@ -7,8 +7,11 @@ using Quorum.Pipeline;
 
 namespace Quorum.History;
 
-/// <summary>Reads the three sides of each part, and compares them. It changes nothing.</summary>
-/// <param name="isMainsWorkflow">The checkout is the main branch in a workflow, or the preview of a merge into it.</param>
+/// <summary>
+/// Finds deployed changes that this checkout would undo, by comparing the deployed state, the checkout and their common history. This class
+/// is read-only.
+/// </summary>
+/// <param name="isMainsWorkflow">Whether a workflow is running on the main branch, or is previewing a merge into it.</param>
 /// <param name="command">The command that the advice repeats.</param>
 internal sealed class ForeignChangeReader(StageContext context, DeploymentRecord record, bool isMainsWorkflow, Advice command) : IDisposable
 {
@@ -16,7 +19,7 @@ internal sealed class ForeignChangeReader(StageContext context, DeploymentRecord
 
     private Deployed Deployed => record.Deployed;
 
-    /// <summary>Says whether a deployment that this checkout lacks has applied its logins, and no more.</summary>
+    /// <summary>Whether the cluster's logins were applied by a partial deployment whose changes this checkout lacks.</summary>
     public bool LacksEarlierLogins => GapTo(Deployed.Logins?.Commit) is not null;
 
     public async Task<List<ForeignChanges>> OfStackAsync(CancellationToken cancellation)
@@ -39,7 +42,7 @@ internal sealed class ForeignChangeReader(StageContext context, DeploymentRecord
         .. Undone(context.Settings.Kibana ? Deployed.Kibana : null, then => then.Kibana),
     ];
 
-    /// <param name="cluster">Null for the cluster that is provisioned.</param>
+    /// <param name="cluster">The cluster to read, or null to look up the provisioned cluster.</param>
     public async Task<List<ForeignChanges>> OfDefinitionsAsync(ProvisionedCluster? cluster, CancellationToken cancellation)
     {
         var gaps = new[] { Deployed.Logins, Deployed.Definitions }.Select(part => GapTo(part?.Commit)).OfType<Gap>().ToList();
@@ -56,7 +59,10 @@ internal sealed class ForeignChangeReader(StageContext context, DeploymentRecord
         }
     }
 
-    /// <summary>Says whether this checkout's history has decided on a change. A user that it removed goes, whatever its rights.</summary>
+    /// <summary>
+    /// Returns whether a change was made in this checkout's own history. Disabling a user that this history removed always counts, even if
+    /// the user's deployed permissions differ.
+    /// </summary>
     public bool IsOwn(Change change, IReadOnlyList<ForeignChanges> parts) => parts.All(part =>
     {
         if (part.Gap.Since is []) return false;
@@ -68,13 +74,16 @@ internal sealed class ForeignChangeReader(StageContext context, DeploymentRecord
 
     public void Dispose() => _past.Dispose();
 
-    /// <summary>A part that a release before 1.4.0 deployed has no manifest, and only its removals are asked about.</summary>
+    /// <summary>
+    /// Returns the deployed changes to one part that this checkout would undo. Quorum stored no manifest before 1.4.0, so for a part
+    /// deployed by such a release only removals need confirmation.
+    /// </summary>
     private List<ForeignChanges> Undone(DeployedPart? part, Func<Configuration, Manifest> manifestOf)
     {
         if (part?.Commit is not { } commit || (part.Manifest is null && !Deployed.IsDamaged)) return [];
         if (part.Manifest == manifestOf(context.Wanted).Id) return [];
 
-        // What a person has undone by going back is no longer deployed.
+        // Changes that a user reverted by deploying an older commit no longer count as deployed.
         if (GapTo(commit with { WentBackFrom = null }) is not { IsOfOwnEdits: false } gap || GoesBackOnPurpose(gap)) return [];
         if (_past.ManifestOf(part, record.History, manifestOf) is not { } deployed) return [];
 
@@ -92,7 +101,9 @@ internal sealed class ForeignChangeReader(StageContext context, DeploymentRecord
         return checkout.TipOf(context.Settings.Infra.GitHubBranch) is { } tip && tip != checkout.Head() && checkout.LeadsTo(tip);
     }
 
-    /// <summary>A value that a person has typed is meant, and it hides the value of every commit.</summary>
+    /// <summary>
+    /// Returns whether the user set the item on the command line. Such a value is deliberate, and overrides the value in any commit.
+    /// </summary>
     private bool IsTyped(Item item)
     {
         if (isMainsWorkflow || item.Kind is not (ItemKind.Setting or ItemKind.GroupSetting)) return false;

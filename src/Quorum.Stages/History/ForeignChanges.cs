@@ -1,10 +1,12 @@
 namespace Quorum.History;
 
-/// <summary>What a deployment would take from one part of the cluster, although this checkout's history never had it.</summary>
+/// <summary>
+/// Deployed changes to one part of the cluster that were never in this checkout's history, and that deploying the checkout would undo.
+/// </summary>
 internal sealed record ForeignChanges(Gap Gap, List<Removal> Removals)
 {
     public bool IsOfStack { get; init; }
 
-    /// <summary>The cluster does not answer, so there may be more.</summary>
+    /// <summary>Whether the cluster did not respond, in which case the list of removals may be incomplete.</summary>
     public bool IsUnread { get; init; }
 }

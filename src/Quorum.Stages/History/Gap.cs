@@ -4,28 +4,34 @@ using Quorum.Foundation;
 
 namespace Quorum.History;
 
-/// <summary>Why a checkout may lack something that was deployed, and how it gets that.</summary>
-/// <param name="What">It completes "because".</param>
+/// <summary>The reason why a checkout may lack changes that were deployed, with advice on how to get those changes.</summary>
+/// <param name="What">The reason, as a clause that can follow the word "because".</param>
 internal sealed record Gap(string What, Remedy Remedy) : Problem(What, Remedy)
 {
     /// <summary>
-    /// The commits of the checkout since its history parted from what is deployed, with the last common one. Whatever one of them
-    /// declared, this history may take away.
+    /// The checkout's commits since its history diverged from the deployed commit, including the last common commit. A deployment may
+    /// remove anything that one of these commits declared without asking for confirmation.
     /// </summary>
     public IReadOnlyList<string> Since { get; private init; } = [];
 
-    /// <summary>Earlier releases asked here too, so consent in a file still counts.</summary>
+    /// <summary>
+    /// Whether earlier Quorum releases also required confirmation in this situation. If so, a confirmation stored in a settings file is
+    /// still accepted.
+    /// </summary>
     public bool WasAskedBefore { get; private init; }
 
-    /// <summary>The checkout is older than what is deployed, or nothing shows that it is not.</summary>
+    /// <summary>Whether the checkout is, or could be, older than the deployed commit.</summary>
     public bool MayBeOlder { get; private init; }
 
-    /// <summary>The edits were this checkout's own. It may take them back, except for the end of a login.</summary>
+    /// <summary>
+    /// Whether the deployed uncommitted edits came from this checkout. The checkout may revert them without confirmation, unless that would
+    /// re-enable a disabled user.
+    /// </summary>
     public bool IsOfOwnEdits { get; private init; }
 
-    /// <param name="isMainsWorkflow">The checkout is the main branch, which cannot pull anything.</param>
-    /// <param name="then">The command that the cure ends with.</param>
-    /// <returns>Null when the checkout has all of it, so that whatever it lacks was taken out on purpose.</returns>
+    /// <param name="isMainsWorkflow">Whether a workflow is running on the main branch, where git pull would not help.</param>
+    /// <param name="then">The last command of the advice.</param>
+    /// <returns>Null if the checkout's history contains everything that was deployed, so every removal is deliberate.</returns>
     public static Gap? Between(DeployedCommit deployed, string root, bool isMainsWorkflow, Advice then)
     {
         var checkout = new Checkout(root);
@@ -39,7 +45,7 @@ internal sealed record Gap(string What, Remedy Remedy) : Problem(What, Remedy)
         {
             return isMainsWorkflow
                 ? null
-                : Asked($"without git, nothing shows that this folder has {named}", $"in a clone of the repository, {then}");
+                : Asked($"Quorum cannot verify without git that this folder contains {named}", $"in a clone of the repository, {then}");
         }
 
         if (checkout.Contains(newest.Id))
@@ -49,11 +55,11 @@ internal sealed record Gap(string What, Remedy Remedy) : Problem(What, Remedy)
         var isOlder = newest.IsNewerThan(checkout) && (isOfMain || checkout.LeadsTo(newest.Id));
         if (isOlder && (!isMainsWorkflow || checkout.LeadsTo(newest.Id) || checkout.IsShallow()))
         {
-            var cure = isMainsWorkflow && isOfMain ? "to keep all of that, do nothing: the newer commit stays deployed" : Cured();
-            return Asked($"{Checkout.Short(head)} is older than {named}", cure);
+            var cure = isMainsWorkflow && isOfMain ? "to keep the deployed changes, do nothing: the newer commit stays deployed" : Cured();
+            return Asked($"commit {Checkout.Short(head)} is older than {named}", cure);
         }
 
-        // A workflow with a shallow clone has no history to ask. A later commit of the main branch is the team's decision.
+        // A workflow with a shallow clone has no history to compare. A later commit on the main branch is trusted as the team's decision.
         if (checkout.IsShallow() && isMainsWorkflow && isOfMain) return null;
 
         var fork = checkout.ForkWith(newest.Id) ?? (deployed.WentBackFrom is null ? checkout.ForkWith(deployed.Base) : null);
@@ -63,18 +69,19 @@ internal sealed record Gap(string What, Remedy Remedy) : Problem(What, Remedy)
             return new($"this shallow clone does not reach {named}", unshallow) { WasAskedBefore = !isMainsWorkflow, MayBeOlder = true };
         }
 
-        // A desk may only have failed to fetch. A workflow has fetched everything, so the history was rewritten.
+        // On a workstation, the deployed commit may just not have been fetched. A workflow fetches everything, so there a missing commit
+        // means that the history was rewritten.
         return new($"this checkout does not contain {named}", Cured())
         {
             Since = fork is not null ? [.. checkout.Changes(fork), fork] : isMainsWorkflow ? checkout.Changes(after: null) : [],
             WasAskedBefore = !isMainsWorkflow,
         };
 
-        // Without a branch, git has nothing to pull from.
+        // With a detached HEAD, git pull does not work.
         string Cured() => (isMainsWorkflow, isOfMain, checkout.IsOnABranch()) switch
         {
-            (true, _, _) => $"to keep all of that, merge {newest} into this branch; a squash will do",
-            (_, false, _) => $"have {newest} merged, get the newer commits (git pull), then {then}",
+            (true, _, _) => $"to keep the deployed changes, merge {newest} into this branch; a squash merge also works",
+            (_, false, _) => $"have commit {newest} merged, get the newer commits (git pull), then {then}",
             (_, _, true) => $"get the newer commits (git pull), then {then}",
             _ => $"get the newer commits (switch to your branch, and git pull), then {then}",
         };
@@ -86,10 +93,10 @@ internal sealed record Gap(string What, Remedy Remedy) : Problem(What, Remedy)
     {
         areOwn &= !isMainsWorkflow;
         var cure = isMainsWorkflow
-            ? "to keep all of that, have those edits committed and pushed"
+            ? "to keep the deployed changes, have those edits committed and pushed"
             : $"have those edits committed and pushed, get them (git pull), then {then}";
         var whose = areOwn ? "this checkout" : "another checkout";
-        return new($"{deployed.Commit} was last deployed with uncommitted edits or typed options of {whose}", cure)
+        return new($"commit {deployed.Commit} was last deployed with uncommitted edits or command-line options from {whose}", cure)
         {
             Since = [.. checkout.Changes(deployed.Newest.Id), deployed.Newest.Id],
             WasAskedBefore = !isMainsWorkflow,

@@ -2,7 +2,10 @@ using Quorum.Foundation;
 
 namespace Quorum.History;
 
-/// <summary>A deployment would undo a hotfix or a rollback. That may last for months, so a job still does what cannot wait.</summary>
+/// <summary>
+/// Thrown when a deployment is refused because it would undo a hotfix or a rollback. Deployments may stay blocked for months, so a CI job
+/// still performs urgent work after this refusal.
+/// </summary>
 internal sealed class HeldBackException(string message, Remedy remedy) : StageException(message, remedy)
 {
     /// <summary>Finds the refusal among the causes of a failure, or returns null.</summary>

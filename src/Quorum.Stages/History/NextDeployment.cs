@@ -4,16 +4,16 @@ using Quorum.Pipeline;
 
 namespace Quorum.History;
 
-/// <summary>How a checkout compares with the record of what is deployed.</summary>
-/// <param name="Content">The hash of what it would bring to the nodes.</param>
+/// <summary>The result of comparing a checkout with the deployment record.</summary>
+/// <param name="Content">The hash of the content that the checkout would deploy to the nodes.</param>
 /// <param name="Rollback">Null when no rollback is in effect.</param>
 internal sealed record NextDeployment(
     DeploymentRecord Record, Configuration Wanted, Manifest Nodes, string Content, RollbackVerdict? Rollback)
 {
-    /// <summary>A rollback keeps the nodes as they are.</summary>
+    /// <summary>Whether a rollback is in effect that prevents this deployment from changing the nodes.</summary>
     public bool IsHeld => Rollback is { Holds: true } && !Wanted.Settings.Consent.AllowsThisRun(RollbackVerdict.ConsentName);
 
-    /// <summary>A rollback would reject just what this checkout has, and none has recorded that yet.</summary>
+    /// <summary>Whether a rollback now would reject exactly this checkout's content, which is not yet recorded as rejected.</summary>
     public bool WouldBeRejected => Record.Deployed.Rejected?.Content != Content
         && Record.History.RollbackPoint is { } point
         && Record.WithRollback(point, new Dictionary<string, long>()).Deployed.Rejected?.Content == Content;
@@ -25,7 +25,9 @@ internal sealed record NextDeployment(
 
     public IEnumerable<string> Warnings => new[] { Record.History.Damage, IsHeld ? null : Rollback?.Warning }.OfType<string>();
 
-    /// <summary>Reads the comparison for the declared slots. The stack need not have them yet.</summary>
+    /// <summary>
+    /// Compares the checkout with the deployment record, using the declared slots even if the stack does not have them yet.
+    /// </summary>
     /// <param name="tag">The tag of the checkout's image.</param>
     public static Task<NextDeployment> ReadAsync(StageContext context, string tag, CancellationToken cancellation) =>
         ReadAsync(context, tag, [.. PlannedNode.Of(context.Settings.Infra.Slots)], cancellation);
@@ -53,7 +55,7 @@ internal sealed record NextDeployment(
         Manifest? NodesOf(DeployedPart? part) => past.ManifestOf(part, history, then => then.Nodes);
     }
 
-    /// <summary>Lists what the deployment changes, as the history will. A part without a manifest is left out.</summary>
+    /// <summary>Lists the deployment's changes as the history will show them. Parts that have no stored manifest are omitted.</summary>
     public IReadOnlyList<string> Changes(bool skipsTheStack = false)
     {
         var deployed = Record.Deployed;

@@ -5,7 +5,7 @@ using Quorum.Settings;
 
 namespace Quorum.History;
 
-/// <summary>Reads what earlier commits declared. Each is exported to a temporary folder when it is first needed.</summary>
+/// <summary>Reads the configuration of earlier commits. Each commit is exported to a temporary folder on first use.</summary>
 internal sealed class PastConfigurations(QuorumSettings settings) : IDisposable
 {
     private static readonly string[] Folders = [".nuke", "cluster", "images", "infra"];
@@ -14,7 +14,7 @@ internal sealed class PastConfigurations(QuorumSettings settings) : IDisposable
     private readonly Dictionary<string, Configuration?> _commits = [];
     private DirectoryInfo? _folder;
 
-    /// <returns>Null if the clone lacks the commit, or if this release refuses its files.</returns>
+    /// <returns>Null if the clone lacks the commit, or if the commit's files are invalid for this Quorum release.</returns>
     public T? Read<T>(string commit, Func<Configuration, T> part)
         where T : class
     {
@@ -30,11 +30,14 @@ internal sealed class PastConfigurations(QuorumSettings settings) : IDisposable
         }
     }
 
-    /// <summary>Reads each commit only when the caller gets to it, and leaves out those that cannot be read.</summary>
+    /// <summary>Reads the commits lazily, and skips any commit that cannot be read.</summary>
     public IEnumerable<T> Read<T>(IEnumerable<string> commits, Func<Configuration, T> part)
         where T : class => commits.Select(commit => Read(commit, part)).OfType<T>();
 
-    /// <summary>Returns what was deployed. If the history lacks it, a commit that was deployed without edits says the same.</summary>
+    /// <summary>
+    /// Returns the manifest of a deployed part. If the history lacks the manifest, it is rebuilt from the commit, provided that the commit
+    /// was deployed without uncommitted edits.
+    /// </summary>
     public Manifest? ManifestOf(DeployedPart? deployed, DeploymentHistory history, Func<Configuration, Manifest> part) =>
         history.ManifestOf(deployed) ?? (deployed?.Commit is { EditedIn: null } commit ? Read(commit.Id, part) : null);
 
@@ -44,7 +47,7 @@ internal sealed class PastConfigurations(QuorumSettings settings) : IDisposable
     {
         if (_checkout.TimeOf(commit) is null) return null;
 
-        // The settings of a program come from no file, so they are the same for every commit.
+        // Settings that were created in code do not come from a file, so they are the same for every commit.
         var then = settings.Origin is null ? settings : settings.Origin.WithFiles(path => _checkout.Show(commit, path));
         if (then is null) return null;
 

@@ -4,35 +4,43 @@ using Quorum.Foundation;
 
 namespace Quorum.History;
 
-/// <summary>One thing that a deployment would take away, or one access that it would change.</summary>
-/// <param name="Verb">It follows "a deployment would".</param>
-/// <param name="Name">What the verb is done to. It is empty where the verb says it all.</param>
+/// <summary>One item that a deployment would remove, or one change that it would make to access control.</summary>
+/// <param name="Verb">The action, as a phrase that can follow "a deployment would".</param>
+/// <param name="Name">The object of the action. Empty if the phrase already includes the object.</param>
 internal sealed record Removal(string Verb, string Name = "")
 {
-    public const string OfSlot = "remove the slot", OfEndedLogin = "give the login back to";
+    public const string OfSlot = "remove the slot", OfEndedLogin = "re-enable";
 
-    /// <summary>The cluster would delete data sooner, which nothing can take back.</summary>
+    /// <summary>Whether the change shortens a retention period. The cluster would delete data sooner, which is irreversible.</summary>
     public bool IsCut { get; init; }
 
-    /// <summary>It changes who may do what. Earlier releases did not ask for that.</summary>
+    /// <summary>Whether the change affects access control. Earlier Quorum releases did not require confirmation for such changes.</summary>
     public bool IsOfAccess { get; init; }
 
-    /// <summary>It replaces a deployed value, whether or not anything is lost by that. Earlier releases did not ask for it.</summary>
+    /// <summary>
+    /// Whether the change overwrites a deployed value, even if nothing is lost. Earlier Quorum releases did not require confirmation for
+    /// such changes.
+    /// </summary>
     public bool IsUndoing { get; private init; }
 
-    /// <summary>The id of the definition that it is about, if any.</summary>
+    /// <summary>The id of the affected definition, if any.</summary>
     public string? About { get; init; }
 
-    /// <summary>For a definition: says whether these files declare it as the cluster has it.</summary>
+    /// <summary>
+    /// Returns whether the given files declare the affected definition exactly as it is deployed. Null if no definition is affected.
+    /// </summary>
     public Func<IReadOnlyList<Definition>, bool>? IsDeclaredBy { get; init; }
 
-    /// <summary>Names the thing. A cut has the same key whatever the new value is.</summary>
+    /// <summary>Identifies the removal. The key of a shortened retention period does not depend on the new value.</summary>
     public string Key => $"{Verb.Split(" → ")[0]} {Name}";
 
     public static Removal Undoing(Difference change) =>
         new($"undo a deployed change: {change}") { IsUndoing = true, About = change.Item.Name };
 
-    /// <summary>Returns one line for each verb, with every name. A definition that would lose something is not listed twice.</summary>
+    /// <summary>
+    /// Returns one line for each action, with the names of all affected items. A definition that is listed with a specific loss is not
+    /// listed again as an undone change.
+    /// </summary>
     public static List<string> Lines(IEnumerable<Removal> removals) =>
     [
         .. from removal in removals

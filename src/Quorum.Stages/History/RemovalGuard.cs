@@ -8,22 +8,22 @@ using Quorum.Pipeline;
 namespace Quorum.History;
 
 /// <summary>
-/// What this checkout's history has never declared is not this run's to take away. It may be a colleague's newer work, or a hotfix.
-/// Consent covers only what the run has listed before it began.
+/// Prevents a deployment from removing anything that this checkout's history never declared, such as a colleague's newer work or a hotfix.
+/// A confirmation covers only the removals that were listed at the start of the run.
 /// </summary>
-/// <param name="confirm">The cluster's name, if the person means the removals.</param>
+/// <param name="confirm">The cluster's name, if the user has confirmed the removals.</param>
 internal sealed class RemovalGuard(StageContext context, string? confirm)
 {
-    /// <summary>The name of the fact that says that a deployment goes back.</summary>
+    /// <summary>The name of the outcome fact that reports that a deployment reverts deployed commits.</summary>
     public const string GoesBack = "goes back";
 
     /// <summary>The command that the advice repeats.</summary>
     public Advice Command { get; init; } = Advice.Again;
 
-    /// <summary>Nothing is going to be changed, so a pull request counts as the main branch.</summary>
+    /// <summary>Whether the run is only a preview. In a preview, a pull request is treated as the main branch.</summary>
     public bool IsPreview { get; init; }
 
-    /// <summary>The run skips <c>ProvisionInfra</c>, so it takes nothing of the stack back.</summary>
+    /// <summary>Whether the run skips <c>ProvisionInfra</c>, and therefore reverts nothing in the stack.</summary>
     public bool SkipsTheStack { get; init; }
 
     private string Root => context.Settings.Root;
@@ -34,10 +34,13 @@ internal sealed class RemovalGuard(StageContext context, string? confirm)
 
     private bool IsMainsWorkflow => Main.IsCheckedOut || (IsPreview && Main.IsPreviewed);
 
-    /// <summary>Judges what <see cref="ReadChangesAsync"/> returns.</summary>
+    /// <summary>Decides whether the changes returned by <see cref="ReadChangesAsync"/> are allowed.</summary>
     public RemovalJudge Judge => new(context.Settings, confirm, Command);
 
-    /// <summary>Checks the stack, the images and <c>cluster/</c>. A silent cluster is checked after the roll.</summary>
+    /// <summary>
+    /// Checks the stack, the images and <c>cluster/</c> for unconfirmed removals. If the cluster does not respond, <c>cluster/</c> is
+    /// checked after the roll.
+    /// </summary>
     public async Task RequireAsync(CancellationToken cancellation)
     {
         var refusal = await RefusalAsync(cancellation);
@@ -62,22 +65,27 @@ internal sealed class RemovalGuard(StageContext context, string? confirm)
         return [.. stack, .. reader.OfImages(), .. await reader.OfDefinitionsAsync(cluster: null, cancellation)];
     }
 
-    /// <summary>The last check, right before <c>cluster/</c> is applied. If it passes, this checkout counts as deployed there.</summary>
-    /// <exception cref="StageException">It would remove something without consent, or it cannot be read what it would remove.</exception>
+    /// <summary>
+    /// Runs the final check for removals just before <c>cluster/</c> is applied. If the check passes, this checkout's definitions are
+    /// recorded as deployed.
+    /// </summary>
+    /// <exception cref="StageException">A removal is not confirmed, or the removals cannot be determined.</exception>
     public async Task RequireForDefinitionsAsync(ProvisionedCluster cluster, CancellationToken cancellation)
     {
         await RequireListedAsync(cluster, cancellation);
         await context.Deployed.NoteDefinitionsAsync(DeclaredContent, context.Wanted.Definitions, cancellation);
     }
 
-    /// <summary>The same check before the roll. If it passes, only this checkout's logins count as deployed.</summary>
+    /// <summary>
+    /// Checks <c>cluster/</c> for removals before the roll. If the check passes, only this checkout's logins are recorded as deployed.
+    /// </summary>
     public async Task RequireForLoginsAsync(ProvisionedCluster cluster, CancellationToken cancellation)
     {
         await RequireListedAsync(cluster, cancellation);
         await context.Deployed.NoteLoginsAsync(DeclaredContent, keepsEarlier: false, cancellation);
     }
 
-    /// <summary>After a refusal, applies the logins that this checkout's own history has removed or added.</summary>
+    /// <summary>Adds and removes the logins that changed in this checkout's own history, even though the deployment was refused.</summary>
     public async Task<IReadOnlyList<Change>> ApplyOwnLoginsAsync(
         ProvisionedCluster cluster, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
@@ -98,8 +106,8 @@ internal sealed class RemovalGuard(StageContext context, string? confirm)
         if (Judge.LateRefusal(await reader.OfDefinitionsAsync(cluster, cancellation), context.ListedRemovals) is { } refusal) throw refusal;
     }
 
-    /// <summary>Says that a deployment from this checkout undoes commits that the cluster has.</summary>
-    /// <returns>Null when it does not. Otherwise words that follow <see cref="GoesBack"/>.</returns>
+    /// <summary>Checks whether deploying this checkout would revert commits that are deployed to the cluster.</summary>
+    /// <returns>A phrase that can follow <see cref="GoesBack"/>, or null if no commit would be reverted.</returns>
     public async Task<string?> WayBackAsync(CancellationToken cancellation)
     {
         var record = (await ReadAsync(cancellation)).Deployed;
@@ -113,17 +121,19 @@ internal sealed class RemovalGuard(StageContext context, string? confirm)
         {
             var own = Checkout.Short(head);
             if (deployed.Commit.IsNewerThan(checkout) && (deployed.Base is null || checkout.LeadsTo(deployed.Id)))
-                return $"from {deployed.Commit} to the older commit {own}";
+                return $"from the deployed commit {deployed.Commit} to the older commit {own}";
 
             var isUnknown = checkout.IsShallow() || (IsMainsWorkflow && deployed.Base is null);
             if (isUnknown || checkout.Contains(deployed.Id)) return null;
 
             var isSquashed = checkout.Changes(checkout.ForkWith(deployed.Base)).Any(commit => checkout.FilesOf(commit) == deployed.Files);
-            return isSquashed && deployed.Base is not null ? null : $"from {deployed.Commit} to {own}, which does not contain it";
+            return isSquashed && deployed.Base is not null
+                ? null
+                : $"from the deployed commit {deployed.Commit} to commit {own}, whose history does not include the deployed commit";
         }
     }
 
-    /// <summary>Lists what the consent covers, once in a run.</summary>
+    /// <summary>Prints the confirmed removals. Each removal is printed only once in a run.</summary>
     public void List(IEnumerable<ForeignChanges> parts)
     {
         foreach (var line in Removal.Lines(RemovalJudge.AllOf(parts).FindAll(removal => context.ListedRemovals.Add(removal.Key))))

@@ -3,12 +3,12 @@ using Quorum.Settings;
 
 namespace Quorum.History;
 
-/// <summary>Decides whether a deployment may make the foreign changes that were read. It reads nothing itself.</summary>
-/// <param name="confirm">The cluster's name, if the person means the removals.</param>
+/// <summary>Decides whether a deployment may undo changes that were deployed from another checkout. Performs no I/O.</summary>
+/// <param name="confirm">The cluster's name, if the user has confirmed the removals.</param>
 /// <param name="command">The command that the advice repeats.</param>
 internal sealed class RemovalJudge(QuorumSettings settings, string? confirm, Advice command)
 {
-    /// <summary>With this name, <c>--allow</c> consents to the removals of the stack, and to no others.</summary>
+    /// <summary>The value of <c>--allow</c> that confirms only the removals from the stack.</summary>
     private const string OnlyTheStack = "stack-removals";
 
     private Remedy Confirming => $"if you mean it: {command.With("--confirm", settings.ClusterName)}";
@@ -22,24 +22,26 @@ internal sealed class RemovalJudge(QuorumSettings settings, string? confirm, Adv
         var asking = parts.Where(part => part.Removals.Count > 0 && !IsConsented(part)).ToList();
         if (asking is not [{ Gap: var gap }, ..]) return null;
 
-        // A consent is for all that the refusal lists, so it lists what has a consent too.
+        // A confirmation applies to everything that the refusal lists, so removals that are already confirmed are listed too.
         var lines = Removal.Lines(AllOf(parts));
         var consenting = Confirming;
         if (parts.Any(part => part.IsUnread))
         {
-            lines.Add("perhaps remove more: cluster/ cannot be compared now, and is asked about when it can");
-            if (asking is [{ IsOfStack: true }]) consenting = $"if you mean the rest: {settings.Consent.Allowing([OnlyTheStack], command)}";
+            lines.Add("possibly remove more: cluster/ cannot be compared with the cluster now, and will be checked later");
+            if (asking is [{ IsOfStack: true }])
+                consenting = $"to confirm only the changes to the stack: {settings.Consent.Allowing([OnlyTheStack], command)}";
         }
 
         return new(Message("Nothing was removed", gap, lines), RemedyOf(gap, consenting));
     }
 
-    /// <summary>Judges <c>cluster/</c> right before it is applied.</summary>
-    /// <param name="listed">The keys of the removals that the run has listed at its start. A consent covers no others.</param>
+    /// <summary>Checks <c>cluster/</c> for unconfirmed removals just before it is applied.</summary>
+    /// <param name="listed">The keys of the removals listed at the start of the run. A confirmation covers only these.</param>
     public StageException? LateRefusal(IReadOnlyList<ForeignChanges> parts, IReadOnlySet<string> listed)
     {
         if (parts.FirstOrDefault(part => part.IsUnread) is { } unread)
-            return NotApplied(unread.Gap, ["perhaps remove definitions, which cannot be read"], $"when it answers: {command}");
+            return NotApplied(
+                unread.Gap, ["possibly remove definitions (the cluster cannot be read now)"], $"when the cluster responds: {command}");
 
         var unlisted = parts.FirstOrDefault(part => part.Removals.Exists(removal => !listed.Contains(removal.Key)));
         return unlisted is null ? null : NotApplied(unlisted.Gap, Removal.Lines(AllOf(parts)), Confirming);
@@ -57,7 +59,7 @@ internal sealed class RemovalJudge(QuorumSettings settings, string? confirm, Adv
         new(Message("cluster/ was not applied", gap, lines), RemedyOf(gap, consenting));
 
     private static string Message(string what, Gap gap, List<string> lines) =>
-        $"{what}, because {gap.What}. From here, a deployment would:{string.Concat(lines.Select(line => $"\n  {line}"))}";
+        $"{what}, because {gap.What}. A deployment from this checkout would:{string.Concat(lines.Select(line => $"\n  {line}"))}";
 
     private static Remedy RemedyOf(Gap gap, Remedy consenting) =>
         gap.Remedy.Then(consenting).Then($"to only start stopped slots: {Advice.StartSlots}");

@@ -13,7 +13,9 @@ using Quorum.Stack.Graph;
 
 namespace Quorum.History;
 
-/// <summary>Finds what a deployment would take away from the cluster, and which ended access it would give back. It only reads.</summary>
+/// <summary>
+/// Finds what a deployment would remove from the cluster, and which revoked access it would restore. This class is read-only.
+/// </summary>
 internal sealed class Removals(StageContext context)
 {
     public static List<Removal> OfStack(ResourceGraph stack, InfraConfig wanted)
@@ -31,14 +33,14 @@ internal sealed class Removals(StageContext context)
         [
             .. removals,
             .. Cut("the logs", stack.OfType(AwsTypes.LogGroup).Max(group => group.Number("retentionInDays")), wanted.LogRetentionDays),
-            .. Cut("deleted files of snapshots", VersionDays(stack), wanted.SnapshotVersionDays),
+            .. Cut("deleted snapshot files", VersionDays(stack), wanted.SnapshotVersionDays),
             .. OfSnapshots(present.SnapshotPlan, wanted.Snapshots),
             .. OfNetworks(stack, wanted),
         ];
     }
 
-    /// <param name="cluster">Null for the cluster that is provisioned.</param>
-    /// <returns>Null when the cluster cannot be asked now.</returns>
+    /// <param name="cluster">The cluster to read, or null to look up the provisioned cluster.</param>
+    /// <returns>Null if the cluster cannot be queried now.</returns>
     public async Task<List<Removal>?> OfDefinitionsAsync(ProvisionedCluster? cluster, CancellationToken cancellation)
     {
         try
@@ -60,7 +62,7 @@ internal sealed class Removals(StageContext context)
                    select removal with { IsDeclaredBy = Test(change), About = $"{change.Id}" },
             ];
 
-            // The receipt has the hash of the file that was deployed. Without one, the definition was not declared then.
+            // The receipt stores the hash of the deployed file. If there is no hash, the last deployment did not declare the definition.
             Func<IReadOnlyList<Definition>, bool> Test(Change change) => files =>
             {
                 var file = files.FirstOrDefault(each => each.Id == change.Id);
@@ -86,8 +88,9 @@ internal sealed class Removals(StageContext context)
             Verb.Disable => new("disable", name),
             Verb.Remove => new("remove", name),
             Verb.Enable => new(Removal.OfEndedLogin, name) { IsOfAccess = true },
-            Verb.Update when DeclaredUsers.HasKey(change.Stored) && !DeclaredUsers.HasKey(change.Wanted) => new("end the API key of", name),
-            Verb.Update when isOfAccess && hasOtherFile => new("change the rights of", name) { IsOfAccess = true },
+            Verb.Update when DeclaredUsers.HasKey(change.Stored) && !DeclaredUsers.HasKey(change.Wanted) =>
+                new("invalidate the API key of", name),
+            Verb.Update when isOfAccess && hasOtherFile => new("change the permissions of", name) { IsOfAccess = true },
             _ => null,
         };
         var cuts = Retention.Cuts(change, set.Before, set.After).Select(cut => new Removal(cut) { IsCut = true });
@@ -99,14 +102,17 @@ internal sealed class Removals(StageContext context)
         var removals = Cut("snapshots", present.Days, wanted.Days).ToList();
         if (wanted.Own.Every > present.Own.Every) removals.Add(new($"take fewer snapshots: {present.Interval} → {wanted.Interval}"));
         if (present.Bucket is null) return removals;
-        if (present.Bucket != wanted.Bucket) return [.. removals, new($"end the backups in {present.Bucket.Name}")];
+        if (present.Bucket != wanted.Bucket) return [.. removals, new($"stop the backups to bucket {present.Bucket.Name}")];
 
         if (wanted.Backup.Every > present.Backup.Every)
             removals.Add(new($"take fewer backups: {present.BackupInterval} → {wanted.BackupInterval}"));
         return [.. removals, .. Cut("backups", present.BackupDays, wanted.BackupDays)];
     }
 
-    /// <summary>The rules of the interface endpoints follow the VPC, and those of a load balancer that goes are not told again.</summary>
+    /// <summary>
+    /// Lists the CIDR blocks that would gain or lose access. The ingress rules of interface endpoints are skipped, because they depend only
+    /// on the VPC. The rules of a load balancer that is being removed are skipped, because its removal is already listed.
+    /// </summary>
     private static IEnumerable<Removal> OfNetworks(ResourceGraph stack, InfraConfig wanted)
     {
         (string Rules, bool Stay, IReadOnlyList<string> Blocks)[] kinds =
@@ -124,8 +130,8 @@ internal sealed class Removals(StageContext context)
         var declared = staying.SelectMany(kind => kind.Blocks).ToList();
         return
         [
-            .. present.Except(declared).Select(block => new Removal("shut out", block) { IsOfAccess = true }),
-            .. declared.Except(present).Select(block => new Removal("let in", block) { IsOfAccess = true }),
+            .. present.Except(declared).Select(block => new Removal("block access from", block) { IsOfAccess = true }),
+            .. declared.Except(present).Select(block => new Removal("allow access from", block) { IsOfAccess = true }),
         ];
     }
 

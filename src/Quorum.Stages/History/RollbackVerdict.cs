@@ -4,44 +4,46 @@ using Quorum.Infra;
 
 namespace Quorum.History;
 
-/// <summary>What was read about a rollback that is in effect, and about the checkout. A manifest is null when it is not known.</summary>
-/// <param name="Content">The hash of what the checkout would bring to the nodes.</param>
+/// <summary>The facts about the checkout and about a rollback that is in effect. An unknown manifest is null.</summary>
+/// <param name="Content">The hash of the content that the checkout would deploy to the nodes.</param>
 internal sealed record RollbackFacts(Deployed Deployed, string Content, Manifest Wanted)
 {
     public Manifest? Rejected { get; init; }
 
-    /// <summary>What the nodes had before the rejected deployment.</summary>
+    /// <summary>The manifest of the nodes before the deployment that was rolled back.</summary>
     public Manifest? Before { get; init; }
 
     public Manifest? Running { get; init; }
 
-    /// <summary>The versions of the secure settings that the rollback took off the nodes.</summary>
+    /// <summary>The versions of the secure settings that the rollback removed from the nodes.</summary>
     public IReadOnlyDictionary<string, long> RejectedSecrets { get; init; } = new Dictionary<string, long>();
 
     public IReadOnlyDictionary<string, long> StoredSecrets { get; init; } = new Dictionary<string, long>();
 }
 
-/// <summary>Says what a rollback that is in effect means for a checkout. It reads nothing.</summary>
-/// <param name="Holds">The checkout has reverted or corrected none of the rejected changes.</param>
-/// <param name="Returning">The rejected changes that the checkout still has.</param>
+/// <summary>Decides whether a rollback blocks the deployment of a checkout. Performs no I/O.</summary>
+/// <param name="Holds">Whether the rollback stays in effect, because the checkout has not reverted or corrected any rolled-back
+/// change.</param>
+/// <param name="Returning">The rolled-back changes that the checkout still contains.</param>
 /// <param name="New">The checkout's other changes to the nodes.</param>
 internal sealed record RollbackVerdict(bool Holds, IReadOnlyList<string> Returning, IReadOnlyList<string> New)
 {
-    /// <summary>With this name, <c>--allow</c> ends a rollback.</summary>
+    /// <summary>The value of <c>--allow</c> that overrides a rollback.</summary>
     public const string ConsentName = "rolled-back";
 
     public const int ChangesNamed = 10;
 
-    /// <summary>The warning of a run that deploys in spite of the rollback. It is null if no rejected change returns.</summary>
+    /// <summary>The warning for a run that deploys despite the rollback. Null if the run reapplies no rolled-back change.</summary>
     public string? Warning =>
-        Returning is [] ? null : $"this deployment brings back what was rolled back: {Words.List(Returning, ChangesNamed)}";
+        Returning is [] ? null : $"this deployment reapplies changes that were rolled back: {Words.List(Returning, ChangesNamed)}";
 
     public static RollbackVerdict Of(RollbackFacts facts)
     {
         var (deployed, content, wanted) = facts;
         var (bad, good) = (deployed.Rejected!, deployed.BeforeRejected ?? deployed.Nodes);
 
-        // Without both manifests, only an exact revert can be told from a comment or an update of Quorum.
+        // If either manifest is missing, a fix cannot be distinguished from an edited comment or a Quorum update. In that case, only an
+        // exact revert clears the rollback.
         if (facts is not { Rejected: { } rejected, Before: { } before })
         {
             var isReverted = content != bad.Content && (content == good?.Content || facts.Before?.ChangesTo(wanted) is []);
@@ -56,7 +58,7 @@ internal sealed record RollbackVerdict(bool Holds, IReadOnlyList<string> Returni
         var verdict = new RollbackVerdict(corrected is [], Lines(kept.Concat(secrets)), Lines(others));
         if (changes is not []) return verdict;
 
-        // A secure setting, a release or a comment ends a rollback only if nothing else was rejected.
+        // A change to a secure setting, the Quorum release or a comment clears the rollback only if nothing else was rolled back.
         if (facts.RejectedSecrets.Count > 0) return verdict with { Holds = secrets.Count == facts.RejectedSecrets.Count };
         if (bad.Release == good?.Release) return verdict with { Holds = content == bad.Content };
         return bad.Release == QuorumRelease.Own
@@ -64,7 +66,8 @@ internal sealed record RollbackVerdict(bool Holds, IReadOnlyList<string> Returni
             : verdict with { Holds = false };
     }
 
-    /// <returns>Null unless the checkout wants a new change, which cannot be deployed without the rejected ones.</returns>
+    /// <returns>A refusal if the checkout has new changes that cannot be deployed without the rolled-back changes. Otherwise
+    /// null.</returns>
     public HeldBackException? Refusal(Deployed deployed, Advice overruling)
     {
         if (!Holds || New is []) return null;
@@ -72,8 +75,9 @@ internal sealed record RollbackVerdict(bool Holds, IReadOnlyList<string> Returni
         var lines = Returning.Select(change => $"\n  rejected: {change}").Concat(New.Select(change => $"\n  new: {change}"));
         return new(
             $"This checkout was not deployed, because {deployed.StandingRollback}. "
-                + $"Its new changes to the nodes would bring the rejected ones back:{string.Concat(lines)}",
-            $"revert or correct a rejected change, then {Advice.Again}\nto deploy all of them: {overruling}");
+                + $"Deploying the new changes to the nodes would also reapply the changes that the rollback rejected:"
+                + $"{string.Concat(lines)}",
+            $"revert or correct a rejected change, then {Advice.Again}\nto deploy both the new and the rejected changes: {overruling}");
     }
 
     private static bool CanBeRolledBack(Difference change) => change.Item.Kind != ItemKind.Shape;

@@ -4,12 +4,12 @@ using Quorum.Running;
 
 namespace Quorum.History;
 
-/// <summary>Tells a person's choice of a commit from a push.</summary>
+/// <summary>Determines whether a user chose the commit to deploy, or a push triggered the deployment.</summary>
 internal static class RunStarter
 {
     /// <summary>
-    /// Says whether the run is at a desk, or whether a person has given the workflow's input <c>commit</c>. A run that a workflow
-    /// started also has that input, so it counts only if it says that it continues such a run.
+    /// Returns true if the run is on a workstation, or if a user set the workflow input <c>commit</c>. A run started by another workflow
+    /// also has that input, so it counts only if its input <c>chosen-by-person</c> is true.
     /// </summary>
     /// <param name="variable">Reads an environment variable.</param>
     public static bool IsAPersonsChoice(Func<string, string?> variable)

@@ -3,17 +3,18 @@ using Quorum.Cluster.Deployments;
 namespace Quorum.History;
 
 /// <summary>
-/// The comparison behind the guards. Like a merge, it has three sides: what is deployed, what the checkout wants, and what they had
-/// in common. A difference between the first two is the checkout's own change if the third has the deployed value.
+/// The three-way comparison that the guards use. Like a merge, it compares the deployed version, the checkout and their common ancestor. A
+/// difference counts as the checkout's own change if the common ancestor has the deployed value.
 /// </summary>
 internal static class ThreeWay
 {
-    /// <summary>Returns the changes that would replace a value which none of the common versions has.</summary>
-    /// <param name="common">The last common version, and later ones of the checkout, because a squash leaves no common commit.</param>
+    /// <summary>Returns the changes that would overwrite a deployed value that appears in none of the common versions.</summary>
+    /// <param name="common">The last common version and the checkout's later versions. The later versions are needed because a squash merge
+    /// leaves no common commit.</param>
     public static List<Difference> Undone(Manifest deployed, Manifest wanted, IEnumerable<Manifest> common) =>
         Undone(deployed.ChangesTo(wanted), common, (change, version) => version[change.Item] == change.From);
 
-    /// <param name="hasDeployedValue">Says whether a version has the value that a change would replace.</param>
+    /// <param name="hasDeployedValue">Returns whether a version has the value that a change would replace.</param>
     public static List<TChange> Undone<TChange, TVersion>(
         IEnumerable<TChange> changes, IEnumerable<TVersion> common, Func<TChange, TVersion, bool> hasDeployedValue)
     {

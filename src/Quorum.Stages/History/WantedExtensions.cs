@@ -5,15 +5,18 @@ using Quorum.Secrets;
 
 namespace Quorum.History;
 
-/// <summary>What the next deployment would bring.</summary>
+/// <summary>Provides the configuration and secure settings that the next deployment would apply.</summary>
 internal static class WantedExtensions
 {
     extension(StageContext context)
     {
-        /// <summary>What the checkout declares. It is read once, so that an edit during the roll is not recorded as deployed.</summary>
+        /// <summary>
+        /// The configuration that the checkout declares. It is read only once, so that a file edited during the roll is not recorded as
+        /// deployed.
+        /// </summary>
         public Configuration Wanted => context.Part(() => new Configuration(context.Settings));
 
-        /// <summary>Returns the version of each of the team's secure settings that was not removed. It decrypts none.</summary>
+        /// <summary>Returns the version of each of the team's current secure settings, without decrypting any value.</summary>
         public async Task<Dictionary<string, long>> StoredSecretsAsync(CancellationToken cancellation)
         {
             var names = new SecretNames(context.Settings.ParameterPath, context.Settings.ClusterName);

@@ -15,8 +15,8 @@ using Quorum.Verification;
 namespace Quorum.Hosting;
 
 /// <summary>
-/// Runs every command in the same way, so that none can forget a step. It checks the account, takes the lock, keeps
-/// the record of what is under way, and chooses between preview and work.
+/// Performs the steps that all commands share: checking the account, taking the lock, recording the work in progress, and choosing between
+/// a preview and a real run.
 /// </summary>
 internal sealed class CommandRunner : IAsyncDisposable
 {
@@ -30,12 +30,12 @@ internal sealed class CommandRunner : IAsyncDisposable
     private RunStop? _stop;
     private RunEnd? _end;
 
-    /// <param name="plan">The commands of this run in their order. Neighbours that need the lock share it.</param>
+    /// <param name="plan">The commands of this run, in order. Consecutive commands that need the lock share it.</param>
     public CommandRunner(QuorumSettings settings, IClock clock, IReadOnlyList<Command> plan, IDisplay display)
         : this(new StageContext(settings, clock), plan, display) => _ownsContext = true;
 
     /// <summary>
-    /// Works on a program's own context. That program disposes of it, and looks after the embedded AWS.
+    /// Creates a runner on a context that the caller owns. The caller must dispose of the context and manage the embedded AWS.
     /// </summary>
     public CommandRunner(StageContext context, IReadOnlyList<Command> plan, IDisplay display)
     {
@@ -44,21 +44,24 @@ internal sealed class CommandRunner : IAsyncDisposable
         _display = display;
         _record = new(plan);
 
-        // A program may have edited the checkout since its last run.
+        // The calling program may have edited the checkout since its last run.
         context.Forget<Configuration>();
     }
 
-    /// <summary>Nothing may change: each command only says what it would do.</summary>
+    /// <summary>Whether each command only reports what it would do, without changing anything.</summary>
     public bool DryRun { get; init; }
 
-    /// <summary>A team's own targets run between the commands. They may change anything, so the commands share no facts.</summary>
+    /// <summary>
+    /// Whether a team's custom Nuke targets run between the commands. Custom targets may change anything, so cached facts are then
+    /// discarded before each command.
+    /// </summary>
     public bool HasOtherTargets { get; init; }
 
     public StageContext Context { get; private set; }
 
     public RunResults Results { get; init; } = new();
 
-    /// <summary>What the run is for and how it has stopped, for the lines that people read first.</summary>
+    /// <summary>The purpose of the run and the reason it stopped, for the first lines of the summary.</summary>
     public RunSubject Subject => new()
     {
         Deployment = _plan.LastOrDefault(command => command.DeploysAs is not null)?.DeploysAs,
@@ -104,7 +107,10 @@ internal sealed class CommandRunner : IAsyncDisposable
         }
     }
 
-    /// <summary>The embedded AWS may have moved to another port, and that needs new clients.</summary>
+    /// <summary>
+    /// Switches to the settings that an earlier command produced. New clients are needed, because the embedded AWS may now use another
+    /// port.
+    /// </summary>
     private async Task AdoptSettingsAsync()
     {
         var found = Results.Settings;
@@ -118,7 +124,7 @@ internal sealed class CommandRunner : IAsyncDisposable
 
     private async Task<StageOutcome> WorkAsync(Command command, IOutput output, CancellationToken interrupt)
     {
-        // A program's own context outlives a lost lock, and must still be of use afterwards.
+        // A context that the caller owns must remain usable after the lock is lost, so a lost lock does not cancel its commands.
         var lockLost = _ownsContext ? Context.Lock.Lost : CancellationToken.None;
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(interrupt, lockLost);
         var run = new CommandRun(Context, Results, output, stop.Token);
@@ -213,7 +219,7 @@ internal sealed class CommandRunner : IAsyncDisposable
 
         foreach (var command in next)
         {
-            // The display has shown this command's own failure. The caller gets the first one.
+            // If this follow-up command fails, the display shows its error. The caller receives only the original exception.
             var running = RunAsync(command, interrupt);
             await ((Task)running).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
@@ -238,7 +244,7 @@ internal sealed class CommandRunner : IAsyncDisposable
     {
         if (await Context.FindLocalCloudAsync(interrupt) is not { } running) return;
 
-        // The profile may name another region by now, and the embedded AWS must still be able to stop.
+        // Use the region that the embedded AWS was started with, so that it can be stopped even if the profile's region has changed.
         using var home = new StageContext(Context.Settings with { Region = running.Region ?? Context.Settings.Region }, Context.PlainClock);
         var hold = await home.Lock.HoldAsync(interrupt);
         await hold.DisposeAsync();

@@ -9,27 +9,23 @@ using Spectre.Console;
 
 namespace Quorum.Hosting;
 
-/// <summary>
-/// Shows a run to a person: live progress, a line for each outcome, and each failure with its remedy.
-/// </summary>
-/// <param name="console">Gets the progress, the outcomes and what a command says.</param>
-/// <param name="screen">Gets what a command prints as data.</param>
+/// <summary>Displays a run on the console: live progress, one line for each outcome, and each failure with its next step.</summary>
+/// <param name="console">Receives progress, outcomes and messages.</param>
+/// <param name="screen">Receives the data that a command prints.</param>
 internal sealed class ConsoleDisplay(IAnsiConsole console, IAnsiConsole screen) : IDisplay
 {
-    /// <summary>Shows each item of each command, as <c>--verbosity verbose</c> asks.</summary>
+    /// <summary>Whether every progress item of every command is shown, as with <c>--verbosity verbose</c>.</summary>
     public bool ShowsEverything { get; init; }
 
-    /// <summary>The outcomes for the report. Views are not among them.</summary>
+    /// <summary>The outcomes for the report. Commands that only display information are excluded.</summary>
     public List<StageOutcome> Outcomes { get; } = [];
 
     public List<StageOutcome> FailedViews { get; } = [];
 
-    /// <summary>What the first failed stage said. It is empty when none failed.</summary>
+    /// <summary>The error of the first stage that failed, or an empty string if no stage failed.</summary>
     public string Failure { get; private set; } = "";
 
-    /// <exception cref="StageException">
-    /// The command failed. The message and the remedy are ready for people.
-    /// </exception>
+    /// <exception cref="StageException">The command failed. The message and the remedy can be shown to the user as they are.</exception>
     public async Task<StageOutcome> ShowAsync(
         Command command, StageContext context, Func<IOutput, Task<StageOutcome>> work, CancellationToken interrupt)
     {
@@ -68,7 +64,7 @@ internal sealed class ConsoleDisplay(IAnsiConsole console, IAnsiConsole screen) 
         RunSummary.WriteStage(console, outcome);
     }
 
-    /// <summary>Returns an error as people get it: without a stack trace, and with a next command.</summary>
+    /// <summary>Converts an exception into an error for the user, with a suggested next command and no stack trace.</summary>
     private static StageException Explain(
         Exception error, Command command, StageContext context, CancellationToken interrupt)
     {
@@ -76,14 +72,14 @@ internal sealed class ConsoleDisplay(IAnsiConsole console, IAnsiConsole screen) 
         if (holder is not null && error is not RollEndedException)
         {
             var superseded = $"superseded: another run took the cluster's lock: {holder}";
-            return new(superseded, $"let that one finish, then {Advice.Again}", error);
+            return new(superseded, $"wait for the other run to finish, then {Advice.Again}", error);
         }
 
         if (error is OperationCanceledException && interrupt.IsCancellationRequested)
         {
             return command.IsView
-                ? new("It was interrupted.", Advice.Again, error)
-                : new("It was interrupted between two steps.", $"{Advice.Again} continues where it stopped", error);
+                ? new("The command was interrupted.", Advice.Again, error)
+                : new("The command was interrupted between two steps.", $"{Advice.Again} continues where it stopped", error);
         }
 
         if (LostConnection.Explain(error, context.Settings) is StageException known)

@@ -5,7 +5,7 @@ using Spectre.Console;
 
 namespace Quorum.Hosting;
 
-/// <summary>A command's output on a console. Each line first takes the progress off the screen.</summary>
+/// <summary>Writes a command's output to a console. The live progress is cleared before each line is written.</summary>
 internal sealed class ConsoleOutput(LiveProgress progress, IAnsiConsole console, IAnsiConsole screen) : IOutput
 {
     public IAnsiConsole Screen => screen;
@@ -22,7 +22,7 @@ internal sealed class ConsoleOutput(LiveProgress progress, IAnsiConsole console,
         return AskAtTheKeyboard(question);
     }
 
-    /// <summary>Returns null when the input is no keyboard.</summary>
+    /// <summary>Prompts the user and returns the reply, or null if standard input is redirected.</summary>
     public static string? AskAtTheKeyboard(string question)
     {
         if (Console.IsInputRedirected) return null;
@@ -31,7 +31,8 @@ internal sealed class ConsoleOutput(LiveProgress progress, IAnsiConsole console,
         return Console.ReadLine();
     }
 
-    // The layout would wrap a long line. WriteLine would let a line be a command to GitHub: see RunnerSafeWriter.
+    // Writes directly, because Spectre.Console would wrap long lines. Avoids WriteLine, which would let GitHub Actions interpret the line
+    // as a workflow command (see RunnerSafeWriter).
     private void Write(IAnsiConsole target, string line)
     {
         progress.Clear();

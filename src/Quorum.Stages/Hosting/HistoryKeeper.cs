@@ -8,12 +8,14 @@ using Quorum.Smoke;
 
 namespace Quorum.Hosting;
 
-/// <summary>Notes in the history how a run has ended. A run that has changed nothing has no entry there.</summary>
+/// <summary>Records a run's result in the deployment history. A run that changed nothing has no history entry.</summary>
 internal sealed class HistoryKeeper(IReadOnlyList<Command> plan)
 {
     private const int ChangesReported = 30;
 
-    /// <summary>Completes the run's entry, unless the roll is still to come. The caller holds the lock.</summary>
+    /// <summary>
+    /// Marks the run's history entry as completed, unless a roll follows later in the run. The caller must hold the lock.
+    /// </summary>
     public async Task<StageOutcome> CloseAsync(Command command, CommandRun run, StageOutcome outcome)
     {
         var rollFollows = plan.SkipWhile(each => each.Name != command.Name).Skip(1).Any(each => each is RollServiceCommand);
@@ -23,7 +25,9 @@ internal sealed class HistoryKeeper(IReadOnlyList<Command> plan)
         return outcome.With($"Deployment {entry.Number}", Words.List(entry.Changes, ChangesReported, none: "no changes"));
     }
 
-    /// <summary>An interrupted run has no time for this, so its entry stays unfinished.</summary>
+    /// <summary>
+    /// Records a failure in the run's history entry. An interrupted run must exit quickly, so its entry stays unfinished.
+    /// </summary>
     public static async Task FailAsync(Command command, CommandRun run, Exception failure)
     {
         if (run.Cancellation.IsCancellationRequested || run.Context.Lock.LostTo is not null) return;
@@ -37,7 +41,7 @@ internal sealed class HistoryKeeper(IReadOnlyList<Command> plan)
         }
         catch (Exception)
         {
-            // The command's own failure matters more.
+            // An error in updating the history must not hide the command's original failure.
         }
     }
 

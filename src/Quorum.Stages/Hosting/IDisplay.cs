@@ -4,10 +4,10 @@ using Quorum.Running;
 
 namespace Quorum.Hosting;
 
-/// <summary>Shows the commands of a run: on a console for the build, or through callbacks for a program.</summary>
+/// <summary>Displays the commands of a run, either on the build's console or through a calling program's callbacks.</summary>
 internal interface IDisplay
 {
-    /// <summary>Gives the work its output, and shows how it ended.</summary>
+    /// <summary>Runs <paramref name="work"/> with an output to write to, and displays the outcome.</summary>
     Task<StageOutcome> ShowAsync(
         Command command, StageContext context, Func<IOutput, Task<StageOutcome>> work, CancellationToken interrupt);
 }

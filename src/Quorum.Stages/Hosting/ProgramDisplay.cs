@@ -5,16 +5,14 @@ using Spectre.Console;
 
 namespace Quorum.Hosting;
 
-/// <summary>
-/// Hands a run's progress and lines to a program's callbacks. A failure reaches the program as it was thrown.
-/// </summary>
+/// <summary>Passes a run's progress and output to a calling program's callbacks. Exceptions reach the program unchanged.</summary>
 internal sealed class ProgramDisplay(IProgress<StageProgress>? progress = null) : IDisplay, IOutput
 {
     public Action<string> WhenSaid { get; init; } = line => Console.Error.WriteLine(line);
 
     public Action<string> WhenPrinted { get; init; } = line => Console.WriteLine(line);
 
-    /// <summary>Gets the outcome of each command that has succeeded.</summary>
+    /// <summary>Receives the outcome of each successful command.</summary>
     public Action<StageOutcome> WhenEnded { get; init; } = _ => { };
 
     public IAnsiConsole Screen { get => field ?? AnsiConsole.Console; init; }

@@ -5,11 +5,13 @@ using Quorum.Running;
 
 namespace Quorum.Hosting;
 
-/// <summary>Runs one command through the runner, on a context that a program has made.</summary>
-/// <param name="cluster">The cluster to work on. Without one, the command reads the cluster that is there.</param>
+/// <summary>Runs one command through the runner, on a context that the calling program created.</summary>
+/// <param name="cluster">The cluster to work on. If null, the command looks up the provisioned cluster.</param>
 internal sealed class SingleRun(StageContext context, ProvisionedCluster? cluster = null)
 {
-    /// <summary>The caller adds what earlier stages have made, and reads what this command makes.</summary>
+    /// <summary>
+    /// The results of the run. The caller adds the results of earlier stages, and reads this command's results afterwards.
+    /// </summary>
     public RunResults Results { get; } = new() { Infra = cluster is null ? null : new(cluster, []) };
 
     public ProgramDisplay Display { get; init; } = new();
@@ -22,14 +24,14 @@ internal sealed class SingleRun(StageContext context, ProvisionedCluster? cluste
         return await runner.RunAsync(command, cancellation);
     }
 
-    /// <param name="made">Picks what the command has made.</param>
+    /// <param name="made">Selects the value that the command produced.</param>
     public async Task<StageRun<T>> RunAsync<T>(
         Command command, Func<RunResults, T?> made, CancellationToken cancellation)
         where T : class
     {
         var outcome = await RunAsync(command, cancellation);
         var value = made(Results)
-            ?? throw new InvalidOperationException($"{command.Name} has made no {typeof(T).Name}.");
+            ?? throw new InvalidOperationException($"{command.Name} did not produce a {typeof(T).Name}.");
         return new(outcome, value);
     }
 }

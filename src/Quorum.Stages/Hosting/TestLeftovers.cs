@@ -5,10 +5,10 @@ using Quorum.Smoke;
 
 namespace Quorum.Hosting;
 
-/// <summary>Removes the indices that the write proof or the write probe of a killed run has left.</summary>
+/// <summary>Deletes the test indices of the write proof and the write probe that a killed run left behind.</summary>
 internal static class TestLeftovers
 {
-    /// <summary>The caller holds the lock, so none of these indices is in use.</summary>
+    /// <summary>Deletes leftover test indices. The caller must hold the lock, which guarantees that no other run is using them.</summary>
     public static async Task RemoveAsync(ProvisionedCluster cluster, CancellationToken cancellation)
     {
         if (!await cluster.HasFormedAsync(cancellation)) return;
@@ -27,7 +27,7 @@ internal static class TestLeftovers
         }
         catch (ElasticsearchException)
         {
-            // The work itself is done. The next proof and the next probe remove these indices too.
+            // A failed cleanup does not fail the command. The next write proof and write probe also delete leftover test indices.
         }
     }
 }

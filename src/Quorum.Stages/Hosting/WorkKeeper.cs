@@ -13,7 +13,7 @@ using Quorum.Stack.Engines;
 namespace Quorum.Hosting;
 
 /// <summary>
-/// Opens and closes the <see cref="Work"/> of each command for the runner. The stages of a deployment share one.
+/// Opens and closes each command's <see cref="Work"/>, the record of its work in progress. All stages of a deployment share one record.
 /// </summary>
 internal sealed class WorkKeeper(IReadOnlyList<Command> plan)
 {
@@ -21,8 +21,8 @@ internal sealed class WorkKeeper(IReadOnlyList<Command> plan)
     private StageContext? _context;
     private bool _hasChanged;
 
-    /// <summary>Meets what earlier runs have left. The caller holds the lock.</summary>
-    /// <exception cref="StageException">The command must wait for one of them.</exception>
+    /// <summary>Opens the command's work record, and checks for unfinished work from earlier runs. The caller must hold the lock.</summary>
+    /// <exception cref="StageException">An earlier run's unfinished work must be completed first.</exception>
     public async Task<Work> OpenAsync(Command command, CommandRun run)
     {
         if (!command.IsRecorded) return Work.None;
@@ -34,9 +34,7 @@ internal sealed class WorkKeeper(IReadOnlyList<Command> plan)
         return _open;
     }
 
-    /// <summary>
-    /// Clears the record after a command that has succeeded, unless a later stage goes on with the work.
-    /// </summary>
+    /// <summary>Clears the work record after a successful command, unless a later stage continues the same work.</summary>
     public async Task<StageOutcome> CloseAsync(Command command, CommandRun run, StageOutcome outcome)
     {
         if (_open is not { } work || StagesFrom(command) is [_, { HoldsLock: true }, ..]) return outcome;
@@ -55,7 +53,7 @@ internal sealed class WorkKeeper(IReadOnlyList<Command> plan)
         return outcome;
     }
 
-    /// <summary>Keeps the record after a failure, unless there is nothing to finish.</summary>
+    /// <summary>Keeps the work record after a failure, unless the command left no unfinished work.</summary>
     public async Task FailAsync(Command command, CommandRun run, Exception failure)
     {
         if (_open is not { } work) return;
@@ -70,14 +68,16 @@ internal sealed class WorkKeeper(IReadOnlyList<Command> plan)
         }
         catch (Exception)
         {
-            // The command's own failure matters more. A record that stays only makes somebody run it once more.
+            // This error must not hide the command's original failure. At worst, the leftover record prompts someone to rerun the command.
         }
     }
 
-    /// <summary>Adds to a preview what the command would drop, and refuses one that would have to wait.</summary>
+    /// <summary>
+    /// Adds a warning to a preview for any unfinished work that the command would discard. Throws if earlier work must be completed first.
+    /// </summary>
     public static async Task<StageOutcome> PreviewAsync(Command command, CommandRun run, StageOutcome outcome)
     {
-        // Some previews need no credentials, and must not begin to here.
+        // Some previews work without AWS credentials, so the work record is read only if the preview already uses AWS.
         var asksAws = run.Results.Found is not null || (command.DeploysAs is not null && run.Results.Image is not null);
         if (!command.IsRecorded || !asksAws) return outcome;
         if (await run.Context.IsLocalCloudDownAsync(run.Cancellation)) return outcome;
@@ -94,10 +94,10 @@ internal sealed class WorkKeeper(IReadOnlyList<Command> plan)
         return outcome;
     }
 
-    /// <summary>Says whether it is sure that a run which ends with this failure has left the cluster as it was.</summary>
+    /// <summary>Returns true if a run that failed with this exception is certain to have left the cluster unchanged.</summary>
     public bool HasChangedNothing(Exception failure) => !_hasChanged && _open is not { HasChanged: true } && IsVerdict(failure);
 
-    /// <summary>Stops watching the clients, and leaves the record as it is.</summary>
+    /// <summary>Stops tracking the changes that the AWS clients make, and leaves the work record unchanged.</summary>
     public void Leave()
     {
         _hasChanged |= _open is { HasChanged: true };
@@ -107,8 +107,8 @@ internal sealed class WorkKeeper(IReadOnlyList<Command> plan)
     }
 
     /// <summary>
-    /// Says whether the command has ended by its own decision. After a call without an answer, or an update that Pulumi
-    /// broke off, nobody knows how far the work is.
+    /// Returns true if the command stopped deliberately, in a known state. After a request without a response or an aborted Pulumi update,
+    /// the state of the work is unknown.
     /// </summary>
     private static bool IsVerdict(Exception failure) =>
         failure is StageException or ElasticsearchException or RefusedPortException && !IsCutOff(failure);
@@ -159,18 +159,17 @@ internal sealed class WorkKeeper(IReadOnlyList<Command> plan)
     {
         var store = run.Context.UnderWay;
         var found = await AwsFailures.Explain(
-            "The record of what is under way could not be read",
+            "The record of unfinished work could not be read",
             "ssm:GetParameter",
             () => store.ReadAsync(run.Cancellation));
         if (found is not null) return found;
 
-        run.Output.Say($"The parameter {store.Parameter} holds no record that Quorum can read, and will be replaced.");
+        run.Output.Say($"The SSM parameter {store.Parameter} does not contain a valid record of unfinished work, and will be replaced.");
         return [];
     }
 
-    /// <returns>
-    /// Null when a value is a known secret, because the other options alone would mean something else.
-    /// </returns>
+    /// <returns>The options, or null if any value is a known secret. Omitting only that option would change the meaning of the
+    /// command.</returns>
     private static IReadOnlyList<WorkOption>? WithoutSecrets(IReadOnlyList<WorkOption> options)
     {
         var words = string.Join(' ', options.Select(option => $"{option.Name} {option.Value}"));

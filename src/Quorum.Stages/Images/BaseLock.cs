@@ -26,7 +26,7 @@ public sealed partial record BaseLock(Dictionary<string, LockedBase> Images)
                 .Value;
         return locked?.Digest is null && requirePinned
             ? throw new StageException(
-                $"BaseImage {reference} has no digest in {FileName} ({locked?.Why ?? "it is not there"}).",
+                $"BaseImage {reference} has no digest in {FileName} ({locked?.Why ?? "the image is not listed"}).",
                 Advice.To(Pin).With("--base-image", reference))
             : locked?.Digest;
     }
@@ -62,7 +62,7 @@ public sealed partial record BaseLock(Dictionary<string, LockedBase> Images)
 
     private static string? Flaw(BaseLock read) => read.Images is null ? "it has no \"images\"" : read.Images
         .Where(image => image.Value?.Digest is { } digest ? !Digest().IsMatch(digest) : string.IsNullOrWhiteSpace(image.Value?.Why))
-        .Select(image => $"{image.Key} needs sha256: and 64 hexadecimal digits, or a \"why\"")
+        .Select(image => $"{image.Key} needs a digest (sha256: and 64 hexadecimal digits), or a \"why\" that explains why it has none")
         .FirstOrDefault();
 
     [GeneratedRegex(@"^sha256:[0-9a-f]{64}\z")]

@@ -53,15 +53,15 @@ public sealed class BasePinner(HttpClient http, IClock clock)
         var image = settings.BaseImage;
         var digest = await FindAsync(image, cancellation)
             ?? throw new StageException(
-                $"{PublicRegistry.Split(image).Host} has no {image}.",
+                $"The registry {PublicRegistry.Split(image).Host} has no image {image}.",
                 "Correct BaseImage or ElasticsearchVersion, or have the image copied to your mirror.");
         var signed = await SignedByAsync(settings, digest, cancellation);
         var before = BaseLock.Read(settings.Root).Images.GetValueOrDefault(image)?.Digest;
         (string, string)[] facts = [("base", image), ("digest", digest), ("before", before ?? "none"), ("signature", signed)];
-        if (before == digest) return StageOutcome.Unchanged(stage, "the tag has the pinned digest", facts);
-        if (!write) return StageOutcome.Planned(stage, "would write the tag's present digest into base.lock.json", facts);
+        if (before == digest) return StageOutcome.Unchanged(stage, "the tag's current digest is already pinned", facts);
+        if (!write) return StageOutcome.Planned(stage, "would write the tag's current digest into base.lock.json", facts);
         BaseLock.Write(settings.Root, image, digest, clock.Now);
-        return StageOutcome.Changed(stage, "base.lock.json has the tag's present digest; commit it", facts);
+        return StageOutcome.Changed(stage, "wrote the tag's current digest into base.lock.json; commit the file", facts);
     }
 
     /// <summary>
@@ -92,7 +92,7 @@ public sealed class BasePinner(HttpClient http, IClock clock)
             .Replace($"\"{settings.BaseImage}\"", $"\"{repository}:{newest}\"", StringComparison.Ordinal);
         await File.WriteAllTextAsync(parameters, text, cancellation);
         BaseLock.Write(settings.Root, $"{repository}:{newest}", digest, clock.Now);
-        return StageOutcome.Changed(stage, $"Elasticsearch {newest} is configured: read its release notes and commit it", facts)
+        return StageOutcome.Changed(stage, $"Elasticsearch {newest} is configured: read its release notes and commit the change", facts)
             .WithKibana(kibana);
 
         static ElasticsearchVersion Next(ElasticsearchVersion version) => version with { Patch = version.Patch + 1 };
@@ -109,13 +109,14 @@ public sealed class BasePinner(HttpClient http, IClock clock)
             if (answer.StatusCode == HttpStatusCode.NotFound) return null;
             if (answer.StatusCode is HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden)
                 throw new StageException(
-                    $"{host} requires a login for {reference}, and got none that it accepts.", DockerLogins.HowToLogIn(host));
+                    $"{host} requires a login for {reference}, and the credentials are missing or were rejected.",
+                    DockerLogins.HowToLogIn(host));
             var digest = answer.Headers.TryGetValues("Docker-Content-Digest", out var values) ? values.First() : "";
             return answer.IsSuccessStatusCode && BaseLock.Digest().IsMatch(digest)
                 ? digest
                 : throw new StageException(
-                    $"{host} gave no digest for {reference} (HTTP {(int)answer.StatusCode}).",
-                    "Run it again later. Does a proxy remove the header Docker-Content-Digest?");
+                    $"The registry {host} returned no digest for {reference} (HTTP {(int)answer.StatusCode}).",
+                    "Run the command again later, and check whether a proxy removes the Docker-Content-Digest header.");
         }, cancellation);
     }
 
@@ -124,7 +125,7 @@ public sealed class BasePinner(HttpClient http, IClock clock)
     {
         var (host, name, _) = PublicRegistry.Split(settings.BaseImage);
         if (!ImageSignature.Publishers.TryGetValue(host, out var key)) return Task.FromResult($"not checked: no key is known for {host}");
-        if (settings.SkipRules.Contains(ImageSignature.Rule)) return Task.FromResult("not checked, left out by name");
+        if (settings.SkipRules.Contains(ImageSignature.Rule)) return Task.FromResult("not checked: the check is listed in SkipRules");
         return AskAsync(host, async registry =>
         {
             await new ImageSignature(http, registry, key).RequireAsync(name, digest, cancellation);
@@ -141,7 +142,9 @@ public sealed class BasePinner(HttpClient http, IClock clock)
         catch (Exception error) when (error is HttpRequestException or OperationCanceledException && !cancellation.IsCancellationRequested)
         {
             throw new StageException(
-                $"The registry {host} cannot be reached: {error.Message}", "Check the network and its proxy, then run it again.", error);
+                $"The registry {host} cannot be reached: {error.Message}",
+                "Check the network and its proxy, then run the command again.",
+                error);
         }
     }
 }

@@ -94,7 +94,7 @@ public sealed record BuildContext(
                         if (bytes > MaxBytes || found.Count == MaxEntries)
                             throw new StageException(
                                 $"The build context is larger than {MaxBytes >> 20} MiB or {MaxEntries} entries (at {path}).",
-                                "Name what the image does not need in .dockerignore.");
+                                "Add the files that the image does not need to .dockerignore.");
                         var hold = held + size <= MaxBytesInMemory;
                         if (hold) held += size;
                         found.Add(Entry(item, path, hold));

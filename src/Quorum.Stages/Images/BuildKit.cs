@@ -7,9 +7,9 @@ using Quorum.Foundation;
 namespace Quorum.Images;
 
 /// <summary>
-/// Builds for another processor on an engine with the containerd image store. On such an engine the classic builder
-/// fails, or uses the base image's layers for the engine's own processor. This class runs the docker command, because
-/// BuildKit talks to its client over gRPC.
+/// Builds an image for a different CPU architecture on a Docker engine that uses the containerd image store. On such an engine, the classic
+/// builder either fails or uses base image layers of the wrong architecture. This class runs the Docker CLI, because BuildKit requires a
+/// gRPC client.
 /// </summary>
 internal sealed class BuildKit(string dockerCommand)
 {
@@ -25,8 +25,8 @@ internal sealed class BuildKit(string dockerCommand)
         return driverStatus.Any(fact => fact is ["driver-type", "io.containerd.snapshotter.v1"]);
     }
 
-    /// <param name="sink">Receives the output and any failure, as the engine's API would send them.</param>
-    /// <exception cref="StageException">There is no buildx, or the base image is for another processor.</exception>
+    /// <param name="sink">Receives the output and any error, in the format of the Docker Engine API.</param>
+    /// <exception cref="StageException">Docker buildx is not installed, or the base image has the wrong architecture.</exception>
     public async Task BuildAsync(
         ImageBuildParameters build, BuildContext context, IProgress<JSONMessage> sink, CancellationToken cancellation)
     {
@@ -45,7 +45,7 @@ internal sealed class BuildKit(string dockerCommand)
         });
         if (exitCode == 0) return;
 
-        var message = error ?? $"docker build ended with exit code {exitCode}";
+        var message = error ?? $"docker build failed with exit code {exitCode}";
         sink.Report(new() { Error = new() { Message = message } });
     }
 
@@ -59,7 +59,7 @@ internal sealed class BuildKit(string dockerCommand)
         "-",
     ];
 
-    // Every process can read a command line. Without the value, the docker command finds a proxy's login by itself.
+    // Any process can read a command line, so a proxy URL with credentials is not passed. The Docker CLI then looks up the value itself.
     private static string BuildArgument(KeyValuePair<string, string> argument)
     {
         var isProxy = argument.Key.EndsWith("_proxy", StringComparison.OrdinalIgnoreCase);
@@ -73,24 +73,24 @@ internal sealed class BuildKit(string dockerCommand)
         if (exitCode == 0) return;
 
         throw new StageException(
-            $"With the containerd image store, this engine can build {platform} only with docker buildx, "
+            $"This Docker engine uses the containerd image store, so it can build {platform} only with docker buildx, "
                 + "which is not installed.",
             $"Install Docker's buildx plugin (check with: docker buildx version), or build on a {platform} machine.");
     }
 
-    // BuildKit accepts a single-platform base image of any platform, and labels the result with the requested one.
+    // BuildKit does not check the platform of a single-platform base image. It labels the result with the requested platform anyway.
     private async Task RequirePlatformAsync(string image, string platform, CancellationToken cancellation)
     {
         const string format = "--format={{with .Image.Architecture}}{{.}}{{end}}";
         var (exitCode, architecture) = await RunAsync(["buildx", "imagetools", "inspect", format, image], cancellation);
 
-        // If the registry cannot be read, the build says why. An index has no architecture of its own.
+        // Skip the check if the registry is unreadable, which the build will report, or if the image is a multi-platform index.
         if (exitCode != 0 || architecture.Length == 0) return;
         if (platform == $"linux/{architecture}") return;
 
         throw new StageException(
             $"The base image {image} exists only for linux/{architecture}, not for {platform}.",
-            "Give a BaseImage that has this platform, or change ImagePlatform.");
+            "Set BaseImage to an image that supports this platform, or change ImagePlatform.");
     }
 
     private async Task<(int ExitCode, string Output)> RunAsync(
@@ -102,7 +102,7 @@ internal sealed class BuildKit(string dockerCommand)
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
-            // These variables select the engine's own BuildKit, whichever builder the user prefers.
+            // These variables select the Docker engine's built-in BuildKit, regardless of the user's default builder.
             Environment = { ["DOCKER_BUILDKIT"] = "1", ["BUILDX_BUILDER"] = null },
         };
         try
@@ -141,7 +141,7 @@ internal sealed class BuildKit(string dockerCommand)
         }
         catch (IOException)
         {
-            // The command ended without reading everything. Its output says why.
+            // The docker command exited before reading the entire archive. Its output explains why.
         }
     }
 }

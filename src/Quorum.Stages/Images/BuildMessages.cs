@@ -12,25 +12,28 @@ public sealed partial class BuildMessages(IProgress<StageProgress> progress) : E
 
     private static readonly (string, string)[] Known =
     [
-        ("no space left on device", "The engine's disk is full: docker system df, then docker system prune."),
+        ("no space left on device", "The Docker engine's disk is full: docker system df, then docker system prune."),
         (
             "exec format error",
-            "This machine has another platform: install emulation (docker run --privileged --rm tonistiigi/binfmt --install "
+            "This machine cannot run the image's platform: install emulation (docker run --privileged --rm tonistiigi/binfmt --install "
                 + "arm64) or build on a machine with that platform."),
         (
             "toomanyrequests|rate limit",
             "The base image's registry limits pulls: log in to it (docker login), or use a copy in your own registry as BaseImage."),
         (
             "no such host|i/o timeout|connection refused",
-            "The engine cannot reach the base image's registry: check its network and proxy."),
+            "The Docker engine cannot reach the base image's registry: check the engine's network and proxy."),
         (
             "no basic auth credentials|unauthorized:|401 Unauthorized|authorization failed",
             DockerLogins.HowToLogIn("REGISTRY")),
         (
             "certificate signed by unknown authority",
-            "The engine does not trust the CA of the registry or the proxy: put it into /etc/docker/certs.d/REGISTRY/ca.crt."),
-        ("no match for platform|no matching manifest", "Give a BaseImage that has this platform, or change ImagePlatform."),
-        ("COPY failed|ADD failed|build context|compute cache key", "A path in COPY or ADD is not in the context: look at .dockerignore."),
+            "The Docker engine does not trust the CA of the registry or the proxy: save the CA certificate as "
+                + "/etc/docker/certs.d/REGISTRY/ca.crt."),
+        ("no match for platform|no matching manifest", "Set BaseImage to an image that supports this platform, or change ImagePlatform."),
+        (
+            "COPY failed|ADD failed|build context|compute cache key",
+            "A path in COPY or ADD is not in the build context: check .dockerignore."),
         (
             "manifest unknown|manifest for|pull access denied|repository does not exist|resolve source metadata",
             $"The base image does not exist: correct BaseImage, or refresh base.lock.json with {Advice.To("PinBaseImage")}"),
@@ -76,8 +79,8 @@ public sealed partial class BuildMessages(IProgress<StageProgress> progress) : E
 
         if (failure is not null || !_namedAnImage)
             throw new StageException(
-                $"The answer of the {engine} broke off {where}: {failure?.Message ?? "it ended without an image and without an error"}",
-                "Check that the engine still runs, look at its log, then run the build again. Nothing was pushed.",
+                $"The response of the {engine} broke off {where}: {failure?.Message ?? "it reported neither an image nor an error"}",
+                "Check that the Docker engine is still running, read its log, then run the build again. Nothing was pushed.",
                 failure);
     }
 

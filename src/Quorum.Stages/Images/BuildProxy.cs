@@ -6,16 +6,19 @@ using Quorum.Foundation;
 namespace Quorum.Images;
 
 /// <summary>
-/// The proxy for the RUN steps of a build. The docker command passes one to them, but the engine's API does not. It
-/// does not count for the image's tag, because it only decides how the same files are fetched.
+/// The proxy settings for the RUN steps of an image build. The Docker CLI passes such settings automatically, but the Engine API does not.
+/// The proxy does not affect the image's tag, because it does not change the image's content.
 /// </summary>
 /// <param name="Exceptions">The hosts that are reached directly, separated by commas.</param>
 internal sealed record BuildProxy(Uri? Http, Uri? Https, string Exceptions)
 {
-    /// <summary>Java, and so the plugin installer, reads no proxy variable. It takes options from this one.</summary>
+    /// <summary>
+    /// The environment variable that passes proxy options to Java. The plugin installer runs on Java, which ignores HTTP_PROXY and
+    /// HTTPS_PROXY.
+    /// </summary>
     public const string JavaVariable = "JDK_JAVA_OPTIONS";
 
-    /// <summary>Only the engine of Docker Desktop itself can reach this host.</summary>
+    /// <summary>The host name of Docker Desktop's internal proxy, which containers cannot reach.</summary>
     private const string DesktopsOwn = "http.docker.internal";
 
     /// <summary>The build arguments. The engine keeps the usual proxy variables out of the image's history.</summary>
@@ -39,8 +42,10 @@ internal sealed record BuildProxy(Uri? Http, Uri? Https, string Exceptions)
         }
     }
 
-    /// <summary>Looks in the docker command's configuration, then in this process, and then asks the engine.</summary>
-    /// <returns>Null when none of them has a proxy that a container can reach.</returns>
+    /// <summary>
+    /// Looks for proxy settings in the Docker CLI's configuration, then in the environment, and then in the Docker engine.
+    /// </summary>
+    /// <returns>Null if there is no proxy that a container can reach.</returns>
     public static async Task<BuildProxy?> FindAsync(
         IDockerClient engine, Func<string, string?> variable, CancellationToken cancellation)
     {
@@ -63,7 +68,7 @@ internal sealed record BuildProxy(Uri? Http, Uri? Https, string Exceptions)
         catch (Exception error)
             when (error is JsonException or ArgumentException or InvalidOperationException or IOException or UnauthorizedAccessException)
         {
-            // The docker command also goes on without a configuration that it cannot read.
+            // Ignore an unreadable configuration file, as the Docker CLI does.
             return null;
         }
     }
@@ -77,7 +82,7 @@ internal sealed record BuildProxy(Uri? Http, Uri? Https, string Exceptions)
         }
         catch (Exception error) when (error is DockerApiException or HttpRequestException)
         {
-            // The build that follows says what is wrong with the engine.
+            // Ignore the error here. The build that follows reports any problem with the Docker engine.
             return null;
         }
     }
@@ -95,7 +100,8 @@ internal sealed record BuildProxy(Uri? Http, Uri? Https, string Exceptions)
         var withScheme = text.Contains("://", StringComparison.Ordinal) ? text : $"http://{text}";
         if (!Uri.TryCreate(withScheme, UriKind.Absolute, out var url)) return null;
 
-        // The engine tells its proxy with the login masked, and a container's loopback is not this machine's.
+        // A proxy URL is unusable if the Docker engine has masked its credentials, or if it has a loopback address, which would refer to
+        // the container itself.
         var isMasked = url.UserInfo.EndsWith("xxxxx", StringComparison.Ordinal);
         if (isMasked || url.IsLoopback || url.Host == DesktopsOwn || url.Scheme is not ("http" or "https")) return null;
 
@@ -103,7 +109,7 @@ internal sealed record BuildProxy(Uri? Http, Uri? Https, string Exceptions)
         return url;
     }
 
-    // These options stay in the image's history, so they have no login.
+    // The Java options are stored in the image's history, so they omit the proxy's credentials.
     private IEnumerable<string> JavaOptions()
     {
         if (Http is not null) yield return $"-Dhttp.proxyHost={Http.Host} -Dhttp.proxyPort={Http.Port}";

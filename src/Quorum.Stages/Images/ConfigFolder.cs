@@ -6,8 +6,7 @@ using Quorum.Input.Text;
 namespace Quorum.Images;
 
 /// <summary>
-/// Checks each file that is below <c>config/</c> in the context or in the image, and rewrites it in a form that
-/// Elasticsearch can read.
+/// Checks each file under <c>config/</c> in the build context or the image, and rewrites the file in a form that Elasticsearch can read.
 /// </summary>
 internal sealed class ConfigFolder(ImageLayout layout, SettingsReview review, PlannedNodes nodes, int majorVersion, Findings findings)
 {
@@ -16,10 +15,10 @@ internal sealed class ConfigFolder(ImageLayout layout, SettingsReview review, Pl
     /// <summary>The settings of the final <c>elasticsearch.yml</c>. <see cref="Prepare"/> fills them in.</summary>
     public IReadOnlyList<Setting> Settings { get; private set; } = [];
 
-    /// <summary>The file of the folder that <see cref="Settings"/> come from.</summary>
+    /// <summary>The path of the source file that <see cref="Settings"/> were read from.</summary>
     public string SettingsSource { get; private set; } = SettingsFile.Path;
 
-    /// <summary>The file whose content <c>config/elasticsearch.yml</c> has. Messages name it.</summary>
+    /// <summary>The source file that provides the content of <c>config/elasticsearch.yml</c>. Messages show this path.</summary>
     public string SettingsPath { get; init; } = SettingsFile.Path;
 
     /// <summary>Returns true for the files that a node needs to start correctly.</summary>
@@ -33,10 +32,11 @@ internal sealed class ConfigFolder(ImageLayout layout, SettingsReview review, Pl
         context with { Entries = [.. context.Entries.Select(entry => Followed(entry, context))] };
 
     /// <param name="plugins">The plugins that the image installs.</param>
-    /// <param name="variables">What the Dockerfile's ENV steps set.</param>
+    /// <param name="variables">The variables set by the Dockerfile's ENV steps.</param>
     public BuildContext Prepare(BuildContext context, IReadOnlyList<string> plugins, IReadOnlyList<Setting> variables)
     {
-        // The files that a node reads come last, in the node's order, because the last settings and heap size count.
+        // Settings and JVM option files are processed last, in the order in which a node reads them, because later values override earlier
+        // values.
         var inReadingOrder = context.Entries
             .OrderBy(entry => layout.ConfigNames[entry.Path].FirstOrDefault(IsSettings), StringComparer.Ordinal);
         var entries = inReadingOrder
@@ -69,8 +69,8 @@ internal sealed class ConfigFolder(ImageLayout layout, SettingsReview review, Pl
         if (source is null or SettingsFile.Path) return;
         if (!entries.Exists(entry => entry.Path == SettingsFile.Path)) return;
 
-        var problem = $"the Dockerfile puts {source} in its place";
-        findings.Warn(SettingsFile.Path, null, problem, "keep all settings in one of the two");
+        var problem = $"the Dockerfile replaces this file with {source}";
+        findings.Warn(SettingsFile.Path, null, problem, "keep all settings in one of the two files");
     }
 
     private FileContent Final(ContextEntry entry, IReadOnlyList<string> plugins)
@@ -97,7 +97,7 @@ internal sealed class ConfigFolder(ImageLayout layout, SettingsReview review, Pl
         return IsInConfig(path) ? path : names.FirstOrDefault();
     }
 
-    /// <summary>Checks a file from which a node reads neither settings nor JVM options.</summary>
+    /// <summary>Checks a configuration file other than the settings file and the JVM option files.</summary>
     private void CheckOtherFile(ContextEntry entry, string name, IReadOnlyList<string> plugins)
     {
         var path = entry.Path;
@@ -109,8 +109,8 @@ internal sealed class ConfigFolder(ImageLayout layout, SettingsReview review, Pl
         }
         else if (name is "config/elasticsearch.yaml" or "config/elasticsearch.json")
         {
-            Remedy remedy = $"move them to {SettingsFile.Path}";
-            findings.Refuse(path, null, "Elasticsearch does not take settings from this file", remedy);
+            Remedy remedy = $"move the settings to {SettingsFile.Path}";
+            findings.Refuse(path, null, "Elasticsearch does not read settings from this file", remedy);
         }
         else if (names.Contains(PluginList.ElasticsFile))
         {
@@ -123,8 +123,8 @@ internal sealed class ConfigFolder(ImageLayout layout, SettingsReview review, Pl
         }
     }
 
-    /// <summary>Checks a file of either image for secrets and for its encoding.</summary>
-    /// <param name="names">The names by which the program reads the file.</param>
+    /// <summary>Checks a file of the Elasticsearch or Kibana image for secrets and for an invalid encoding.</summary>
+    /// <param name="names">The paths under which Elasticsearch or Kibana reads the file.</param>
     public static void CheckContent(ImageKind kind, ContextEntry entry, IEnumerable<string> names, Findings findings)
     {
         var path = entry.Path;
@@ -166,7 +166,7 @@ internal sealed class ConfigFolder(ImageLayout layout, SettingsReview review, Pl
         return new(Encoding.UTF8.GetBytes(final(file)));
     }
 
-    // Java reads a properties file as Latin-1, so only UTF-16 is a problem in one.
+    // Java reads properties files as Latin-1, so they need not be UTF-8. Only UTF-16 is rejected.
     private static bool MustBeUtf8(ContextEntry entry) => Path.GetExtension(entry.Path) switch
     {
         ".txt" or ".yml" => true,

@@ -6,16 +6,17 @@ using Quorum.Input.Text;
 namespace Quorum.Images;
 
 /// <summary>
-/// Keeps only the files that COPY or ADD takes. Any other file would change the tag, and so roll the cluster to an
-/// identical image.
+/// Reduces the build context to the files that COPY or ADD steps use. Otherwise, editing an unused file would change the tag and roll the
+/// cluster to an identical image.
 /// </summary>
 internal static partial class CopiedFiles
 {
-    /// <param name="isCopied">Says whether a step takes a path of the context.</param>
+    /// <param name="isCopied">Returns whether a Dockerfile step copies the given path of the build context.</param>
     public static BuildContext Select(
         ImageKind kind, BuildContext context, Func<string, bool> isCopied, Findings findings)
     {
-        // A COPY may reach any file through a link. Kibana's folder may have no COPY at all.
+        // A COPY step can reach any file through a symbolic link, so all files are kept if there is a link. For Kibana, whose image may
+        // have no COPY step, only copied links count.
         var links = context.Entries.Where(entry => entry.Kind == ContextKind.Link);
         if (links.Any(link => kind == ImageKind.Elasticsearch || isCopied(link.Path))) return context;
 
@@ -54,7 +55,7 @@ internal static partial class CopiedFiles
         var outermost = missed.Select(path => WithParents(path).First(part => !taken.Contains(part)));
         foreach (var path in outermost.Distinct().Order(StringComparer.Ordinal))
         {
-            const string problem = "no COPY takes it, so it is not in the image";
+            const string problem = "no COPY step includes this path, so it is not in the image";
             if (kind == ImageKind.Kibana)
             {
                 Remedy ways = "put settings in kibana.yml and other files in config/, or delete it";
@@ -81,7 +82,7 @@ internal static partial class CopiedFiles
         return !isReadForNodes && !NotForTheImage().IsMatch(path);
     }
 
-    // A .dockerignore with the line * also hides files that nobody meant to leave out.
+    // The pattern * in .dockerignore may exclude files by accident, so the excluded files are reported too.
     private static IEnumerable<string> IgnoredWholesale(string folder)
     {
         var ignoresEverything = DockerIgnore.Read(folder).Ignores("any file");

@@ -5,8 +5,7 @@ using Quorum.Settings;
 namespace Quorum.Images;
 
 /// <summary>
-/// Adds to a goal the <c>node.attr</c> settings that its slots will have, so that a change can be refused before it
-/// begins.
+/// Adds each slot's planned <c>node.attr</c> settings to the goal of a roll, so that an unsafe change can be refused before it starts.
 /// </summary>
 internal static class DeclaredAttributes
 {

@@ -44,15 +44,15 @@ public sealed class DeployedImages(IAmazonECS ecs, IAmazonSimpleSystemsManagemen
     {
         var containers = await PresentContainersAsync(cancellation);
         var found = containers.Select(container => (container.Image, Version: VersionOf(container))).Distinct().ToList();
-        if (found.Count == 0) throw new StageException("No slot runs yet.", Advice.Deploy);
+        if (found.Count == 0) throw new StageException("No slot is running yet.", Advice.Deploy);
         if (found.Count > 1)
             throw new StageException(
                 $"The slots have {found.Count} different images or versions, because a roll has not finished.",
-                $"{Advice.Deploy} finishes it (or {Advice.Rollback} takes it back), then run this again");
+                $"{Advice.Deploy} finishes the roll (or {Advice.Rollback} reverts it), then run this command again");
         var (image, version) = found[0];
         return image.Split('@') is [var repository, var digest]
             ? (new PushedImage(repository, "", digest), version)
-            : throw new StageException($"The slots' image is not named by its digest: {image}", Advice.Deploy);
+            : throw new StageException($"The slots' task definitions do not specify the image by digest: {image}", Advice.Deploy);
     });
 
     /// <summary>

@@ -2,9 +2,9 @@ using Quorum.Foundation;
 
 namespace Quorum.Images.Config;
 
-/// <summary>What differs between the two folders of <c>images/</c> for the code that reads both.</summary>
-/// <param name="Name">The name of the folder, of the program's home and of its settings file.</param>
-/// <param name="Keystore">The folder of the team's secrets in SSM, below the cluster's path.</param>
+/// <summary>The differences between the Elasticsearch and Kibana folders in <c>images/</c>, for code that handles both.</summary>
+/// <param name="Name">The name shared by the image folder, the program's home directory and its settings file.</param>
+/// <param name="Keystore">The SSM path of the team's secrets, relative to the cluster's parameter path.</param>
 internal sealed record ImageKind(string Name, string Keystore)
 {
     public static readonly ImageKind Elasticsearch = new("elasticsearch", "keystore");
@@ -15,7 +15,7 @@ internal sealed record ImageKind(string Name, string Keystore)
 
     public string CopyConfig => $"COPY --chown=1000:0 config/ /{Home}config/";
 
-    /// <summary>Returns the remedy that says where a secret belongs.</summary>
+    /// <summary>Returns advice on how to move a secret to SSM.</summary>
     public Remedy StoreSecret(string setting = "SETTING") =>
         $"store the secret in SSM as {Keystore}/{setting}: {Advice.Docs("keystore")}; then delete it here";
 }

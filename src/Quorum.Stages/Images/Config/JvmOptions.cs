@@ -5,14 +5,12 @@ using Quorum.Input.Text;
 
 namespace Quorum.Images.Config;
 
-/// <summary>
-/// Reads JVM options as Elasticsearch's launcher does: each line is one argument, and the last heap size counts.
-/// </summary>
+/// <summary>Parses JVM options as Elasticsearch's launcher does: each line is one argument, and the last heap size takes effect.</summary>
 internal sealed partial class JvmOptions(Findings findings)
 {
     private const int MinHeapBytes = 1 << 20;
 
-    /// <summary>The variables that hold options, in the order in which they reach the JVM.</summary>
+    /// <summary>The environment variables that contain JVM options, in the order in which the JVM receives them.</summary>
     private static readonly string[] ReadVariableNames = ["ES_JAVA_OPTS", "_JAVA_OPTIONS"];
 
     private readonly List<(string File, int Line, string Name)> _removed = [];
@@ -36,7 +34,7 @@ internal sealed partial class JvmOptions(Findings findings)
         return string.Join('\n', lines.Select(line => line.Text));
     }
 
-    /// <summary>Checks the options that ENV steps set. They count after those of the files.</summary>
+    /// <summary>Checks the JVM options set by the Dockerfile's ENV steps, which override the options in files.</summary>
     public void ReadVariables(string file, IReadOnlyList<Setting> variables)
     {
         foreach (var variable in ReadVariableNames.SelectMany(name => variables.Where(each => each.Name == name)))
@@ -53,7 +51,7 @@ internal sealed partial class JvmOptions(Findings findings)
         }
     }
 
-    /// <summary>Checks the heap size that counts. Call this after the last file has been read.</summary>
+    /// <summary>Checks the effective heap size. Call this after the last file has been read.</summary>
     public void CheckHeap(PlannedNodes nodes)
     {
         var heap = _max ?? _initial;
@@ -74,7 +72,7 @@ internal sealed partial class JvmOptions(Findings findings)
         if (_initial is null || _max is null)
         {
             var missing = _max is null ? "-Xmx" : "-Xms";
-            findings.Warn(heap.File, heap.Line, $"{heap.Option} has no {missing} to match it", remedy);
+            findings.Warn(heap.File, heap.Line, $"{heap.Option} is set without a matching {missing}", remedy);
         }
         else if (_initial.Bytes != _max.Bytes)
         {
@@ -84,7 +82,8 @@ internal sealed partial class JvmOptions(Findings findings)
     }
 
     /// <summary>Reports the options that Java no longer has. Call this after the last file has been read.</summary>
-    /// <param name="major">Elasticsearch's version. Before 8, a team's own base image may have a Java older than 17.</param>
+    /// <param name="major">The major version of Elasticsearch. Before version 8, a custom base image may use a Java version older than
+    /// 17.</param>
     public void CheckRemoved(int major)
     {
         if (_ignoresUnknown) return;
@@ -116,7 +115,7 @@ internal sealed partial class JvmOptions(Findings findings)
         else if (Crowded().IsMatch(option))
         {
             Remedy remedy = "put each option and each comment on a line of its own";
-            findings.Refuse(file, line, $"{start} is not alone on its line", remedy);
+            findings.Refuse(file, line, $"{start} is followed by other text on the same line", remedy);
         }
         else if (SecretSettings.IsSecret(start) && option.Contains('='))
         {
@@ -177,7 +176,7 @@ internal sealed partial class JvmOptions(Findings findings)
     [GeneratedRegex("^-X((?<max>mx|X:MaxHeapSize=)|ms|X:InitialHeapSize=)")]
     private static partial Regex HeapOption();
 
-    // These are common in the files of older clusters.
+    // Matches options that were removed from Java but are common in the jvm.options files of older clusters.
     [GeneratedRegex("""
         ^-XX:[+-]?(Use(ConcMarkSweep|ParNew|ParallelOld)GC|(Use)?CMS\w+|(Max)?PermSize|AggressiveOpts|UseCGroupMemoryLimitForHeap
         |PrintGC(DateStamps|TimeStamps|ApplicationStoppedTime)|PrintTenuringDistribution

@@ -4,8 +4,8 @@ using Quorum.Input.Settings;
 namespace Quorum.Images.Config;
 
 /// <summary>
-/// The setting names that a version of Elasticsearch accepts in <c>elasticsearch.yml</c>. workshop/known-settings
-/// extracts them from its jars. The embedded AWS compiles this file too, for its simulated nodes.
+/// The setting names that a version of Elasticsearch accepts in <c>elasticsearch.yml</c>. The tool in workshop/known-settings extracts the
+/// names from Elasticsearch's jars. This file is also compiled into the embedded AWS, whose simulated nodes use it.
 /// </summary>
 internal sealed class KnownSettings
 {
@@ -33,31 +33,32 @@ internal sealed class KnownSettings
     /// <summary>The major and minor version of the jars.</summary>
     public Version Version { get; }
 
-    /// <summary>Returns the list of this version, or else the list of the closest version.</summary>
+    /// <summary>Returns the known settings of the given version, or of the closest version that has a list.</summary>
     public static KnownSettings For(int major, int minor) =>
         Lists.MinBy(list => Math.Abs((list.Version.Major - major) * 1000L + list.Version.Minor - minor))!;
 
-    /// <summary>Returns true for a name that the jars of any version declare.</summary>
+    /// <summary>Returns true if any known version of Elasticsearch declares the setting.</summary>
     public static bool IsDeclared(string name) => Lists.Any(list => Matches(list._names, name));
 
     public bool Has(string name) => Matches(_names, name) || Matches(OfModules, name);
 
     /// <summary>
-    /// Returns true for a name that only looks like a setting of x-pack or a module. Its spelling cannot be checked.
+    /// Returns true if the name is accepted only because it matches a pattern for X-Pack or module settings. The spelling of such a name
+    /// cannot be checked.
     /// </summary>
     public bool TakesOnTrust(string name) => Has(name) && !Matches(_names, name);
 
     /// <summary>
-    /// Returns true for an unknown name that another version may have. Such a name belongs to a known family, has not
-    /// been removed since an older version, and is not a misspelling.
+    /// Returns true if an unknown setting could be valid in another version: its first segment is known, and it is neither a removed
+    /// setting nor a misspelling.
     /// </summary>
     public bool IsPlausible(string name) =>
         _names.Any(known => Family(known) == Family(name)) && !HasDropped(name) && !IsMisspelt(name);
 
-    /// <summary>Returns true for an unknown name that an older version had.</summary>
+    /// <summary>Returns true if a setting that this version does not know existed in an older version.</summary>
     public bool HasDropped(string name) => Lists.Any(older => older.Version < Version && older.Has(name));
 
-    /// <summary>Returns true for an unknown name that is nearly a known one, and that no other version has.</summary>
+    /// <summary>Returns true if no version has the setting, but a known setting has a very similar name.</summary>
     public bool IsMisspelt(string name) =>
         !Lists.Any(other => other.Has(name)) && Nearest(name, MaxTypingMistakes) is not null;
 
@@ -80,8 +81,8 @@ internal sealed class KnownSettings
 
     private static string Family(string name) => name.Split('.')[0];
 
-    // A star stands for a part that people choose, such as the name of a remote cluster.
-    // A star at the end stands for all the remaining parts.
+    // An asterisk matches one user-defined segment of a name, such as the name of a remote cluster. A trailing asterisk matches all
+    // remaining segments.
     private static string Fill(string pattern, string name)
     {
         if (!pattern.Contains('*')) return pattern;

@@ -3,19 +3,21 @@ using Quorum.Input.Text;
 
 namespace Quorum.Images.Config;
 
-/// <summary>Finds the settings with which a node would refuse a login that Quorum needs or has handed out.</summary>
+/// <summary>Finds settings that would make a node reject credentials that Quorum uses or has issued.</summary>
 internal static class LoginSettings
 {
     private const string Security = "xpack.security", Realms = $"{Security}.authc.realms";
 
-    /// <summary>From this version on, the file and native realms stay on beside the realms that are named.</summary>
+    /// <summary>From this major version on, the file and native realms stay enabled when other realms are configured.</summary>
     private const int KeepsOwnRealmsFrom = 8;
 
-    /// <summary>The orders put the two realms first, as Elasticsearch 8 does.</summary>
+    /// <summary>
+    /// The realms that Quorum needs. Their negative order values put them first in the realm chain, as in Elasticsearch 8.
+    /// </summary>
     private static readonly NeededRealm[] Needed =
     [
-        new("file", "Quorum's rescue login, which it needs while the security index is away", Order: -2),
-        new("native", "Quorum's users and every login that it has handed out", Order: -1),
+        new("file", "Quorum's rescue login, which is needed while the security index is unavailable", Order: -2),
+        new("native", "Quorum's users and every login that Quorum has created", Order: -1),
     ];
 
     public static void Check(IReadOnlyList<SettingInForce> settings, int major, Findings findings)
@@ -38,18 +40,18 @@ internal static class LoginSettings
     {
         var parts = setting.PartsBelow(Realms);
         if (parts is [_, "type" or "enabled" or "order"])
-            return new("names a realm in the form of Elasticsearch 6", $"write {Realms}.TYPE.NAME.order and so on");
+            return new("uses the realm syntax of Elasticsearch 6", $"write {Realms}.TYPE.NAME.order and so on");
 
         var turnsRealmOff = setting.IsOff && parts is [_, _, "enabled"] or [_, _, "authentication", "enabled"];
         var realm = turnsRealmOff ? Array.Find(Needed, each => each.Type == parts[0]) : null;
-        if (realm is not null) return new($"would lock out {realm.Users}", "delete it; other realms work beside it");
+        if (realm is not null) return new($"would lock out {realm.Users}", "delete it; other realms also work with this realm enabled");
 
         return setting switch
         {
             { Name: $"{Security}.authc.reserved_realm.enabled", IsOff: true } =>
-                new("would lock out the user elastic, as whom Quorum makes users and restores data", "delete it"),
+                new("would lock out the user elastic, which Quorum needs to create users and restore data", "delete it"),
             { Name: $"{Security}.operator_privileges.enabled", IsOn: true } =>
-                new("would lock out Quorum's users from the calls that stop a node safely", "delete it"),
+                new("would lock out Quorum's users from the APIs that are needed to stop a node safely", "delete it"),
             _ => null,
         };
     }
@@ -57,10 +59,10 @@ internal static class LoginSettings
     private static Problem? Doubt(SettingInForce setting) => setting.PartsBelow(Security) switch
     {
         ["authc", "api_key", "enabled"] when setting.IsOff =>
-            new("locks out whoever logs in with an API key, and Kibana's rules", "delete it unless nobody does"),
+            new("locks out every client that uses an API key, including Kibana's rules", "delete it, unless nothing uses API keys"),
         ["http" or "transport", "filter", "deny", ..] => new(
             "may lock out the addresses of nodes, the bastion or the load balancer",
-            "delete it; the security groups decide who reaches the nodes"),
+            "delete it; the security groups already control access to the nodes"),
         _ => null,
     };
 
@@ -79,8 +81,8 @@ internal static class LoginSettings
             findings.Refuse(
                 firstOn.First().File,
                 firstOn.First().Line,
-                $"Elasticsearch {major} uses only the realms that are named, "
-                    + $"so naming {firstOn.Key} would lock out {lost.Users}",
+                $"Elasticsearch {major} disables its default realms when any realm is configured, "
+                    + $"so configuring {firstOn.Key} would lock out {lost.Users}",
                 $"add {Realms}.{lost.Type}.default_{lost.Type}.order: {lost.Order}");
         }
 

@@ -7,16 +7,17 @@ namespace Quorum.Images.Config;
 internal enum Treatment { Refused, Ignored, Kept }
 
 /// <summary>A problem with a setting, and what the pipeline does with that setting.</summary>
-/// <param name="What">The rest of a sentence that begins with the setting.</param>
+/// <param name="What">The problem, as the rest of a sentence that begins with the setting's name.</param>
 internal sealed record Objection(Treatment Treatment, string What, Remedy Remedy) : Problem(What, Remedy);
 
 /// <summary>
-/// Knows the settings that the task definition and the entry point decide, and what happens when the file has them too.
+/// Lists the settings that Quorum sets in the task definition and the entry point, and decides what happens when <c>elasticsearch.yml</c>
+/// sets them too.
 /// </summary>
 internal static partial class PipelineSettings
 {
     private static readonly Remedy Roles =
-        "roles follow from NodeGroups, or from --slots-per-zone and --infra-options dedicatedMasters=true";
+        "node roles are set by NodeGroups, or by --slots-per-zone and --infra-options dedicatedMasters=true";
 
     private static readonly Remedy Address = "a node listens on its instance's address in --vpc-cidr";
     private static readonly Remedy Discovery = "nodes find each other through the master-eligible slots";
@@ -25,7 +26,7 @@ internal static partial class PipelineSettings
         $"the pipeline issues the certificates, and {Advice.RotateSecrets} renews them";
 
     private static readonly Remedy Https =
-        $"the pipeline issues the certificates; for one of your own, see {Advice.Docs("https-certificate")}";
+        $"the pipeline issues the certificates; to use your own certificate, see {Advice.Docs("https-certificate")}";
 
     /// <returns>Null when the team may choose the setting, or when its value agrees with the pipeline's.</returns>
     public static Objection? Against(Setting setting, PlannedNodes nodes) => (setting.Name, setting.Items) switch
@@ -33,13 +34,13 @@ internal static partial class PipelineSettings
         ("node.roles", _) when nodes.AllHaveRoles => Ignored(Roles),
         ("node.roles", var roles) => AgainstRoles(roles),
         ("node.master" or "node.data", not ["true"]) or ("node.voting_only", not ["false"]) =>
-            Refused("would take a role from slots that need it", Roles),
-        ("node.name", _) => Ignored("a node has the name of its slot"),
+            Refused("would remove a node role from slots that need it", Roles),
+        ("node.name", _) => Ignored("each node is named after its slot"),
         ("cluster.name", _) => Ignored("the name comes from --cluster-name"),
         ("path.data", _) => Ignored("the data is on the slot's volume"),
         ("node.attr.zone" or "cluster.routing.allocation.awareness.force.zone.values", _)
             or ("cluster.routing.allocation.awareness.attributes", not ["zone"]) =>
-            Ignored("copies are spread over the zones of --deploy-region"),
+            Ignored("shard copies are spread over the zones of --deploy-region"),
 
         ("cluster.initial_master_nodes", _) =>
             Refused(
@@ -82,12 +83,12 @@ internal static partial class PipelineSettings
         {
             "enabled" or "key" or "certificate" or "certificate_authorities" => Ignored(remedy),
             "keystore" or "truststore" => Refused("conflicts with the node's own certificate", remedy),
-            _ => Kept("changes the TLS that the pipeline sets up", remedy),
+            _ => Kept("changes the TLS configuration that the pipeline sets up", remedy),
         };
     }
 
-    // The file's roles apply to the master-eligible slots, because only their task definitions set none.
-    // Those slots hold data too.
+    // node.roles in elasticsearch.yml applies only to the master-eligible slots, because the other slots get their roles from their task
+    // definitions. The master-eligible slots also hold data.
     private static Objection AgainstRoles(IReadOnlyList<string> roles)
     {
         var unknown = roles.Except(NodeRole.All).FirstOrDefault();
@@ -97,7 +98,7 @@ internal static partial class PipelineSettings
         if (!canBeMaster) return Refused("would leave the cluster without a master", Roles);
 
         var holdsData = roles.Contains("data") || (roles.Contains("data_hot") && roles.Contains("data_content"));
-        if (!holdsData) return Refused("would take the data role from slots that hold shards", Roles);
+        if (!holdsData) return Refused("would remove the data role from slots that hold shards", Roles);
 
         return Kept("applies to the master-eligible slots only", Roles);
     }

@@ -7,12 +7,12 @@ using YamlDotNet.RepresentationModel;
 namespace Quorum.Images.Config;
 
 /// <summary>
-/// Turns the YAML that Kibana reads into the part of YAML that Elasticsearch reads, so that one reader serves both.
-/// Aliases are written out, what is empty becomes empty text, and a list of maps becomes a map with numbers as names.
+/// Converts Kibana's YAML into the subset of YAML that Elasticsearch accepts, so that one reader can handle both. Aliases are expanded,
+/// empty values become empty strings, and a list of maps becomes a map with numeric keys.
 /// </summary>
 internal sealed class PlainYaml : IParser
 {
-    /// <summary>Aliases can make a short text endless.</summary>
+    /// <summary>Limits on alias expansion, because aliases can make a short file expand without bound.</summary>
     private const int MaxSteps = 20_000, MaxDepth = 100;
 
     private readonly Queue<ParsingEvent> _events = new();
@@ -121,15 +121,15 @@ internal sealed class PlainYaml : IParser
     }
 
     private static string NameOf(YamlNode key) =>
-        (key as YamlScalarNode)?.Value ?? throw new YamlException(key.Start, key.End, "A name is a list or a map");
+        (key as YamlScalarNode)?.Value ?? throw new YamlException(key.Start, key.End, "A key cannot be a list or a map");
 
     private void RequireRoom(YamlNode node, int depth)
     {
         _steps++;
         if (_steps > MaxSteps || depth > MaxDepth)
-            throw new YamlException(node.Start, node.End, "With its aliases written out, the file is too large");
+            throw new YamlException(node.Start, node.End, "The file is too large after its aliases are expanded");
     }
 
-    /// <param name="Place">The node whose line is the entry's.</param>
+    /// <param name="Place">The YAML node that provides the entry's line number.</param>
     private sealed record Entry(string Name, YamlNode Place, YamlNode Value);
 }

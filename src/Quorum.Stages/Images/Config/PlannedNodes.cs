@@ -9,6 +9,6 @@ public sealed record PlannedNodes(string SmallestType, int MemoryMiB, bool AllHa
     /// <summary>The smallest volume that holds shards, in GiB. It is null when it is not known.</summary>
     internal int? SmallestVolume { get; init; }
 
-    /// <summary>The option <c>reindexFrom</c>. It is null where no firewall of ours surrounds the nodes.</summary>
+    /// <summary>The value of the option <c>reindexFrom</c>. Null if the nodes are not behind a firewall that Quorum manages.</summary>
     internal string? ReindexFrom { get; init; }
 }

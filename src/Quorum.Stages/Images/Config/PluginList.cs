@@ -5,7 +5,9 @@ using Quorum.Settings;
 
 namespace Quorum.Images.Config;
 
-/// <summary>Reads <c>plugins.txt</c>: a plugin on each line, as <c>elasticsearch-plugin install</c> takes it.</summary>
+/// <summary>
+/// Reads <c>plugins.txt</c>, which lists one plugin per line in the form that <c>elasticsearch-plugin install</c> accepts.
+/// </summary>
 internal static partial class PluginList
 {
     public const string FileName = "plugins.txt";
@@ -13,7 +15,9 @@ internal static partial class PluginList
 
     private const string VersionVariable = "${ELASTICSEARCH_VERSION}";
 
-    /// <summary>What Elastic offers by name, from 7.17 on. The installer passes over those that have become modules.</summary>
+    /// <summary>
+    /// The names of Elastic's official plugins since version 7.17. The installer skips plugins that have become built-in modules.
+    /// </summary>
     private static readonly string[] Official =
     [
         .. """
@@ -23,9 +27,7 @@ internal static partial class PluginList
             """.Split(),
     ];
 
-    /// <returns>
-    /// The plugins in the file's order, because a plugin may extend an earlier one. There are none without the file.
-    /// </returns>
+    /// <returns>The plugins in the file's order, because a plugin may extend an earlier plugin. Empty if the file does not exist.</returns>
     public static List<string> Read(string folder, string version, PluginZips zips, Findings findings)
     {
         var path = Path.Combine(folder, FileName);
@@ -52,7 +54,7 @@ internal static partial class PluginList
         return plugins;
     }
 
-    /// <summary>Adds the plugin for S3, unless the list or a build step names it in some form.</summary>
+    /// <summary>Adds the repository-s3 plugin, unless the plugin list or a Dockerfile step already mentions it.</summary>
     public static void AddS3(List<string> plugins, IEnumerable<string> steps)
     {
         const string name = "repository-s3";
@@ -61,7 +63,7 @@ internal static partial class PluginList
     }
 
     /// <summary>
-    /// Checks Elastic's own plugin list. At each start, a node installs the plugins on it and removes all others.
+    /// Checks <c>elasticsearch-plugins.yml</c>. At every startup, a node installs the plugins listed there and removes all others.
     /// </summary>
     public static void CheckElasticsFile(string path, string text, IEnumerable<string> plugins, Findings findings)
     {
@@ -73,25 +75,27 @@ internal static partial class PluginList
         Remedy remedy = $"list all plugins in {FileName}, and delete this file";
         if (removed.Count > 0)
         {
-            var problem = $"at its start a node removes what this file does not list: {Words.List(removed)}";
+            var problem = $"at startup, a node removes the plugins that this file does not list: {Words.List(removed)}";
             findings.Refuse(path, null, problem, remedy);
         }
         else
         {
-            const string problem = "a node downloads these plugins at each start, and does not start when it cannot";
+            const string problem = "a node downloads these plugins at each start, and does not start if a download fails";
             findings.Warn(path, null, problem, remedy);
         }
     }
 
     private static string WithoutComment(string line) => line.Split('#')[0];
 
-    /// <summary>This is only a warning, because a newer Elasticsearch may offer a new name.</summary>
+    /// <summary>
+    /// Warns about an unknown plugin name. This is not an error, because a newer Elasticsearch version may have new plugins.
+    /// </summary>
     private static void CheckName(int line, string plugin, Findings findings)
     {
         if (plugin.Length == 0 || plugin.Contains(':') || Official.Contains(plugin)) return;
 
         var nearest = TypedText.Nearest(plugin, Official);
-        Remedy remedy = nearest is null ? $"give another maker's plugin by its URL or zip file" : $"did you mean {nearest}?";
+        Remedy remedy = nearest is null ? $"specify a third-party plugin by its URL or zip file" : $"did you mean {nearest}?";
         findings.Warn(FileName, line, $"Elastic has no plugin {plugin}, so the image would not build", remedy);
     }
 
@@ -105,17 +109,17 @@ internal static partial class PluginList
             FileName,
             line,
             $"the plugin seems to be for {versions[0]}, but ElasticsearchVersion is {version}",
-            $"write {VersionVariable} in its place; most plugins install on their own version only");
+            $"replace the version with {VersionVariable}; most plugins install only on the version that they were built for");
     }
 
     /// <returns>Null when the line names a plugin or is blank.</returns>
     private static Problem? ProblemWith(string lineText, string plugin)
     {
         if (Login().IsMatch(lineText))
-            return new("the URL has a login, which would stay in the image's history", "use a URL without one");
+            return new("the URL contains credentials, which would stay in the image's history", "use a URL without credentials");
 
         if (plugin.Contains("${", StringComparison.Ordinal))
-            return new($"only {VersionVariable} is filled in", "write the other values out");
+            return new($"{VersionVariable} is the only variable that is expanded", "replace the other variables with their values");
 
         if (plugin.Length > 0 && !Plugin().IsMatch(plugin))
             return new($"\"{plugin}\" is not a plugin", "write one name (analysis-icu), URL or zip file on each line");

@@ -3,9 +3,10 @@ using Quorum.Foundation;
 
 namespace Quorum.Images.Config;
 
-/// <summary>Finds the zip files of the image's folder that <c>plugins.txt</c> names.</summary>
-/// <param name="files">Says for each <c>.zip</c> of the folder whether it begins as a zip file does.</param>
-/// <param name="baseMayHaveThem">True for a team's own base image, which may have a <c>file:</c> URL's file.</param>
+/// <summary>Finds the zip files that <c>plugins.txt</c> lists in the image's folder.</summary>
+/// <param name="files">Maps each <c>.zip</c> file in the folder to whether it has a valid zip header.</param>
+/// <param name="baseMayHaveThem">True for a custom base image, which may already contain the file that a <c>file:</c> URL refers
+/// to.</param>
 internal sealed partial class PluginZips(IReadOnlyDictionary<string, bool> files, bool baseMayHaveThem)
 {
     private const string Scheme = "file:", Place = "/tmp/quorum-plugins";
@@ -28,7 +29,7 @@ internal sealed partial class PluginZips(IReadOnlyDictionary<string, bool> files
         if (path is null)
         {
             var missing = IsUrl(plugin) ? Path.GetFileName(plugin) : plugin;
-            return new($"images/elasticsearch has no {missing}", "put the zip file there, and not in .dockerignore");
+            return new($"images/elasticsearch has no {missing}", "put the zip file there, and do not exclude it in .dockerignore");
         }
 
         return files[path] ? null : new($"{path} is not a zip file", "download it again, or run git lfs pull");
@@ -46,7 +47,7 @@ internal sealed partial class PluginZips(IReadOnlyDictionary<string, bool> files
 
     private static bool IsUrl(string plugin) => plugin.StartsWith(Scheme, StringComparison.Ordinal);
 
-    // A URL has the path of the machine where it was first written, so only its file's name counts.
+    // A file: URL contains a path on its author's machine, so only the file name is compared.
     private string? Find(string plugin)
     {
         var candidates = files.Keys.OrderBy(path => path.Length);

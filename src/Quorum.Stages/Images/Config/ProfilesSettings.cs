@@ -6,8 +6,8 @@ using Quorum.Settings;
 namespace Quorum.Images.Config;
 
 /// <summary>
-/// A profile's own <c>elasticsearch.yml</c>. It stands beside the Dockerfile, where no COPY takes it, so that it is in no other
-/// profile's image.
+/// Handles a profile-specific <c>elasticsearch.yml</c>. The file is kept next to the Dockerfile, where no COPY step includes it, so it
+/// stays out of the images of other profiles.
 /// </summary>
 internal static partial class ProfilesSettings
 {
@@ -20,7 +20,7 @@ internal static partial class ProfilesSettings
     /// <summary>Whether the path is named like <c>elasticsearch.staging.yml</c>.</summary>
     public static bool IsOne(string path) => Name().IsMatch(path);
 
-    /// <summary>Gives <c>config/elasticsearch.yml</c> the content of the profile's file.</summary>
+    /// <summary>Replaces the content of <c>config/elasticsearch.yml</c> in the build context with the profile's settings file.</summary>
     public static BuildContext Apply(BuildContext context, QuorumSettings settings, Findings findings)
     {
         var path = PathOf(settings);
@@ -41,18 +41,18 @@ internal static partial class ProfilesSettings
     }
 
     public static void WarnInConfig(string path, Findings findings) => findings.Warn(
-        path, null, "Elasticsearch does not read this file, and each change of it restarts the nodes of all profiles",
-        $"move it beside the Dockerfile, and name it in the profile as {Parameter}: {Advice.Docs("settings-per-profile")}");
+        path, null, "Elasticsearch does not read this file, but any change to it restarts the nodes of all profiles",
+        $"move the file next to the Dockerfile, and set {Parameter} in the profile to its name: {Advice.Docs("settings-per-profile")}");
 
-    /// <summary>A file that a profile names is left out of the other profiles' images on purpose.</summary>
+    /// <summary>Warns about a profile-specific settings file, unless at least one profile uses it.</summary>
     public static void WarnIfUnused(string imageFolder, string path, Findings findings)
     {
         var profiles = new DirectoryInfo(Path.Combine(imageFolder, "..", "..", ".nuke"));
         var files = profiles.Exists ? profiles.EnumerateFiles("parameters*.json") : [];
         if (files.Any(file => File.ReadAllText(file.FullName).Contains($"\"{path}\""))) return;
 
-        Remedy naming = $"name it in a profile as {Parameter}: {Advice.Docs("settings-per-profile")}";
-        findings.Warn(path, null, "no profile uses it, so it is not in the image", naming);
+        Remedy naming = $"set {Parameter} in a profile to the name of this file: {Advice.Docs("settings-per-profile")}";
+        findings.Warn(path, null, "no profile uses this file, so it is not in the image", naming);
     }
 
     [GeneratedRegex(@"^elasticsearch[._-][\w.-]+\.ya?ml\z")]

@@ -4,12 +4,14 @@ using Quorum.Foundation;
 
 namespace Quorum.Images.Config;
 
-/// <summary>Holds the sources of a reindex against the firewall, which drops a connection without an answer.</summary>
+/// <summary>
+/// Checks that the firewall lets the nodes reach the sources of a remote reindex. The firewall drops blocked connections silently.
+/// </summary>
 internal static class ReindexFit
 {
     private const string AlwaysOpen = "443";
 
-    /// <returns>Null for another setting, and when the slots may be able to reach every source.</returns>
+    /// <returns>Null if the setting is not <c>reindex.remote.whitelist</c>, or if no source is known to be blocked.</returns>
     public static Objection? Against(string setting, IEnumerable<string> values, string? reindexFrom)
     {
         if (setting != "reindex.remote.whitelist" || reindexFrom is null) return null;
@@ -20,8 +22,8 @@ internal static class ReindexFit
 
         return new(
             Treatment.Kept,
-            $"names {Words.List(blocked)}, which the slots' firewall blocks",
-            $"set reindexFrom=ADDRESS:PORT in InfraOptions: {Advice.Docs("from-opensearch")}");
+            $"lists {Words.List(blocked)}, which the slots' firewall blocks",
+            $"set \"reindexFrom\": \"ADDRESS:PORT\" in InfraOptions: {Advice.Docs("from-opensearch")}");
     }
 
     private static bool IsBlocked(string source, string reindexFrom)
@@ -31,7 +33,7 @@ internal static class ReindexFit
         if (FileSystemName.MatchesSimpleExpression(port, AlwaysOpen)) return false;
         if (reindexFrom.Split(':') is not [var openHost, var openPort]) return true;
 
-        // A name may stand for the open address. Only the VPC's resolver knows.
+        // A host name may resolve to the allowed address inside the VPC, so only IP addresses are compared.
         var isAnotherHost = IPAddress.TryParse(host, out _) && host != openHost;
         return isAnotherHost || !FileSystemName.MatchesSimpleExpression(port, openPort);
     }

@@ -4,14 +4,14 @@ using Quorum.Input.Text;
 
 namespace Quorum.Images.Config;
 
-/// <summary>Finds passwords and keys that would be pushed with the image. No finding quotes a value.</summary>
+/// <summary>Finds passwords and keys that would be pushed with the image. Messages never include the secret values.</summary>
 internal static partial class SecretSettings
 {
-    public const string InClear = "would be pushed in clear with the image";
+    public const string InClear = "would be pushed in clear text with the image";
 
     public static Remedy ForKeys(ImageKind kind)
     {
-        Remedy guard = "let nobody pull the image who may not have the key";
+        Remedy guard = "allow only people who may have the key to pull the image";
         if (kind == ImageKind.Kibana) return guard;
 
         return $"{guard}; for port 9200, see {Advice.Docs("https-certificate")}";
@@ -19,20 +19,21 @@ internal static partial class SecretSettings
 
     public static string KeystoreIsLost(ImageKind kind) => kind == ImageKind.Kibana
         ? "leaves its secrets in a layer of the image"
-        : "leaves its secrets in a layer of the image, and a node replaces that keystore at its start";
+        : "leaves its secrets in a layer of the image, and has no effect because a node replaces its keystore at startup";
 
     public static bool IsSecret(string name) => KeystoreOnly().IsMatch(name) || SecretName().IsMatch(name);
 
     public static bool IsSecure(string name) => KeystoreOnly().IsMatch(name);
 
-    /// <returns>Null for a secure setting, and for an unknown one, which may be a plugin's.</returns>
+    /// <returns>Why the setting cannot be stored in the keystore. Null if the setting is secure, or is unknown and so may belong to a
+    /// plugin.</returns>
     public static string? WhyNotForTheKeystore(string name)
     {
         var isKnown = KnownSettings.IsDeclared(name) || name.StartsWith("s3.client.", StringComparison.Ordinal);
         if (!isKnown || IsSecure(name)) return null;
 
         var remedy = HasSecureTwin().IsMatch(name) ? $"store {SecureTwin(name)}" : "set it in elasticsearch.yml";
-        return $"this is not a secure setting, and a node does not start with it in its keystore; {remedy} instead";
+        return $"this is not a secure setting, so storing it in the keystore would prevent nodes from starting; {remedy} instead";
     }
 
     /// <returns>True when the setting is a secret.</returns>
@@ -42,14 +43,14 @@ internal static partial class SecretSettings
         var isOfKibana = kind == ImageKind.Kibana;
         if (!isOfKibana && KeystoreOnly().IsMatch(name))
         {
-            var problem = $"{name} {InClear}, and Elasticsearch takes it from its keystore only";
+            var problem = $"{name} {InClear}, and Elasticsearch reads this setting only from its keystore";
             findings.Refuse(file, setting.Line, problem, kind.StoreSecret(name));
             return true;
         }
 
         if (!setting.Values.Any(value => HoldsSecret(name, value))) return false;
 
-        // Kibana takes any setting from SSM, so a password never has to stand in its file.
+        // Any Kibana setting can be stored in SSM, so kibana.yml never needs to contain a password.
         var isSetting = name.Contains('.');
         var remedy = kind.StoreSecret(isOfKibana && isSetting ? name : SecureTwin(name));
         if (isOfKibana && isSetting && IsSecret(name))
@@ -64,7 +65,7 @@ internal static partial class SecretSettings
     {
         foreach (var (line, text) in file.Lines)
         {
-            // Elasticsearch's file is written anew, without the comments that follow a value.
+            // End-of-line comments in elasticsearch.yml do not reach the image, because Quorum rewrites the file without them.
             var reachesImage = kind == ImageKind.Kibana || text.TrimStart().StartsWith('#');
             var secret = reachesImage ? SecretIn(Comment().Match(text).Value) : null;
             if (secret is null) continue;
@@ -80,7 +81,7 @@ internal static partial class SecretSettings
         var name = CommentedOut().Match(comment).Groups["name"].Value;
         if (IsSecret(name)) return name;
 
-        return Login().IsMatch(comment) ? "a login in a URL" : null;
+        return Login().IsMatch(comment) ? "credentials in a URL" : null;
     }
 
     private static string SecureTwin(string name)

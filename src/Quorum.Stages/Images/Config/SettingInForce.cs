@@ -2,18 +2,18 @@ using System.Text.RegularExpressions;
 
 namespace Quorum.Images.Config;
 
-/// <summary>A setting as the program gets it, from its file or an ENV step, with its variables filled in.</summary>
+/// <summary>The effective value of a setting, from the settings file or a Dockerfile ENV step, with variables expanded.</summary>
 /// <param name="Value">The items of a list are joined by commas.</param>
 internal sealed partial record SettingInForce(string File, int Line, string Name, string Value)
 {
-    // YAML has several words for each truth value.
+    // YAML has several spellings of true and false.
     public bool IsOn => Value.ToLowerInvariant() is "true" or "yes" or "on";
 
     public bool IsOff => Value.ToLowerInvariant() is "false" or "no" or "off";
 
-    /// <summary>Returns the settings of the file and of the variables. A variable wins over the file.</summary>
-    /// <param name="variables">What the Dockerfile's ENV steps set.</param>
-    /// <param name="settingOf">Returns the setting that a variable stands for, or null.</param>
+    /// <summary>Returns the settings from the file and from environment variables. A variable overrides the file.</summary>
+    /// <param name="variables">The variables set by the Dockerfile's ENV steps.</param>
+    /// <param name="settingOf">Returns the name of the setting that a variable sets, or null.</param>
     public static List<SettingInForce> Of(
         string file, IEnumerable<Setting> settings, IReadOnlyList<Setting> variables, Func<string, string?> settingOf)
     {
@@ -36,10 +36,12 @@ internal sealed partial record SettingInForce(string File, int Line, string Name
         }
     }
 
-    /// <summary>Returns true for the setting of this name, and for each one below it.</summary>
+    /// <summary>Returns true if this setting has the given name or is nested under it.</summary>
     public bool IsAtOrBelow(string name) => Name == name || Name.StartsWith($"{name}.", StringComparison.Ordinal);
 
-    /// <summary>Returns the parts of the name after this beginning. There are none for another beginning.</summary>
+    /// <summary>
+    /// Returns the segments of the setting's name after the given prefix, or an empty array if the prefix does not match.
+    /// </summary>
     public string[] PartsBelow(string name) => IsAtOrBelow(name) ? Name.Split('.')[name.Split('.').Length..] : [];
 
     [GeneratedRegex(@"\$\{(?<name>[\w.]+)(:(?<else>[^}]*))?\}")]

@@ -6,7 +6,7 @@ using YamlDotNet.Core.Events;
 
 namespace Quorum.Images.Config;
 
-/// <param name="Name">The full name with dots, however it was nested.</param>
+/// <param name="Name">The full dotted name, even if the file uses nested keys.</param>
 /// <param name="Values">The single value, or the items of a list.</param>
 /// <param name="Yaml">The name and the value as one line of YAML.</param>
 internal sealed record Setting(int Line, string Name, IReadOnlyList<string> Values, string Yaml)
@@ -18,8 +18,8 @@ internal sealed record Setting(int Line, string Name, IReadOnlyList<string> Valu
 }
 
 /// <summary>
-/// Reads <c>elasticsearch.yml</c> as Elasticsearch does: one document of names with values or lists of values. It reads
-/// <c>kibana.yml</c> too, through <see cref="PlainYaml"/>.
+/// Parses <c>elasticsearch.yml</c> as Elasticsearch does: a single document in which each setting has a value or a list of values. Also
+/// parses <c>kibana.yml</c>, through <see cref="PlainYaml"/>.
 /// </summary>
 internal sealed partial class SettingsFile
 {
@@ -78,7 +78,7 @@ internal sealed partial class SettingsFile
     }
 
     /// <summary>
-    /// Returns the file that a node starts with: one setting on each line, between the comment lines of the original.
+    /// Returns the settings file for the image, with one setting per line. The original's comment lines are kept in place.
     /// </summary>
     public static string Write(TextFile original, IEnumerable<Setting> settings)
     {
@@ -100,7 +100,7 @@ internal sealed partial class SettingsFile
     {
         var unprintable = file.Lines.Where(line => Unprintable().IsMatch(line.Text)).ToList();
         foreach (var (line, text) in unprintable)
-            findings.Refuse(file.Path, line, $"{Unprintable().Match(text)} is not text", "delete it");
+            findings.Refuse(file.Path, line, $"{Unprintable().Match(text)} is not a printable character", "delete it");
 
         return unprintable.Count > 0;
     }
@@ -151,14 +151,14 @@ internal sealed partial class SettingsFile
         }
     }
 
-    // Elasticsearch refuses the same key twice. If a name is written once with dots and once nested, the later counts.
+    // Elasticsearch rejects duplicate keys. If a setting appears once in dotted form and once nested, the later value takes effect.
     private void Add(Setting setting, bool sameKey)
     {
         if (_settings.Remove(setting.Name, out var earlier))
         {
             var problem = $"{setting.Name} is also set on line {earlier.Line}";
             if (sameKey) _findings.Refuse(_path, setting.Line, problem, "delete one of them");
-            else _findings.Warn(_path, setting.Line, problem, "delete one of them; the later one counts");
+            else _findings.Warn(_path, setting.Line, problem, "delete one of them; only the later value takes effect");
         }
 
         _settings.Add(setting.Name, setting);
@@ -195,13 +195,13 @@ internal sealed partial class SettingsFile
     {
         if (_parser.Current is Scalar { Style: ScalarStyle.Plain, Value: "" or "~" or "null" or "Null" or "NULL" })
         {
-            Skip($"{name} has no value", "give it one, or delete it", line);
+            Skip($"{name} has no value", "set a value, or delete the setting", line);
             return null;
         }
 
         if (_parser.Current is AnchorAlias)
         {
-            Skip($"{name} has an alias, which Elasticsearch does not follow", "write the value out");
+            Skip($"{name} uses a YAML alias, which Elasticsearch does not expand", "replace the alias with its value");
             return null;
         }
 
@@ -221,7 +221,7 @@ internal sealed partial class SettingsFile
 
     private static string YamlKey(string name) => PlainName().IsMatch(name) ? name : Quote(name);
 
-    // Every list is written in brackets, where some characters that are harmless in a block list become syntax.
+    // Lists are always written as [a, b]. In that style, some characters need quotes that they do not need in a block list.
     private static string YamlItem(Scalar item, SequenceStyle style)
     {
         var text = Text(item);
@@ -229,7 +229,7 @@ internal sealed partial class SettingsFile
         return needsQuotes ? Quote(text) : Yaml(item);
     }
 
-    // A plain value stays plain where it can, because quotes can change the meaning: yes is true, and "yes" is not.
+    // An unquoted value stays unquoted if possible, because quotes can change its meaning: yes is a Boolean, but "yes" is a string.
     private static string Yaml(Scalar scalar)
     {
         var isPlain = scalar is { Style: ScalarStyle.Plain, Tag.IsEmpty: true } && !NeedsQuotes().IsMatch(scalar.Value);

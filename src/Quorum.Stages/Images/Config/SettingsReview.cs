@@ -4,9 +4,7 @@ using Quorum.Input.Text;
 
 namespace Quorum.Images.Config;
 
-/// <summary>
-/// Decides which settings of <c>elasticsearch.yml</c> go into the image, and says what is wrong with them.
-/// </summary>
+/// <summary>Decides which settings of <c>elasticsearch.yml</c> go into the image, and reports problems with the settings.</summary>
 /// <param name="stockImage">True when the image has only the folders and variables of Elastic's own image.</param>
 internal sealed partial class SettingsReview(
     KnownSettings known, PlannedNodes nodes, bool stockImage, Findings findings)
@@ -65,7 +63,7 @@ internal sealed partial class SettingsReview(
 
         return new(
             Treatment.Refused,
-            "is a folder that Elasticsearch cannot write in the image",
+            "is a folder that Elasticsearch cannot write to in the image",
             "delete it; the log goes to CloudWatch");
     }
 
@@ -91,7 +89,7 @@ internal sealed partial class SettingsReview(
         var pasted = Pasted().Match(value);
         if (!pasted.Success) return;
 
-        var problem = $"the value of {setting.Name} has a pasted {pasted}, which counts as a part of it";
+        var problem = $"the value of {setting.Name} has a pasted {pasted}, and this character is read as part of the value";
         findings.Warn(file, setting.Line, problem, "type the value again");
     }
 
@@ -104,7 +102,7 @@ internal sealed partial class SettingsReview(
         foreach (var name in variables.Where(name => !IsDefined(name)))
         {
             var problem = $"{setting.Name} needs ${{{name}}}, which the image does not set";
-            Warn(setting, problem, "write the value out, or add an ENV line");
+            Warn(setting, problem, "replace the variable with its value, or add an ENV line to the Dockerfile");
         }
     }
 

@@ -3,12 +3,12 @@ using Quorum.Foundation;
 
 namespace Quorum.Images.Config;
 
-/// <summary>Holds a disk watermark against a volume, whichever file sets it.</summary>
+/// <summary>Checks that a disk watermark leaves enough usable space on a volume, regardless of which file sets the watermark.</summary>
 internal static class WatermarkFit
 {
     private const string Prefix = "cluster.routing.allocation.disk.watermark.";
 
-    /// <summary>A watermark that is reached at this share of a volume leaves no room for data.</summary>
+    /// <summary>A watermark is rejected if it leaves only this fraction of the volume, or less, for data.</summary>
     private const double RefusedUpTo = 0.1;
 
     private const double WarnedBelow = 0.5;
@@ -16,7 +16,7 @@ internal static class WatermarkFit
     private const double BytesPerGiB = 1L << 30;
 
     /// <param name="volumeGiB">The smallest volume that holds shards.</param>
-    /// <returns>Null for another setting, and for a watermark that fits.</returns>
+    /// <returns>Null if the setting is not a disk watermark, or if the watermark leaves enough space.</returns>
     public static Objection? Against(string setting, string value, int volumeGiB)
     {
         if (setting is not (Prefix + "low" or Prefix + "high" or Prefix + "flood_stage")) return null;
@@ -26,12 +26,12 @@ internal static class WatermarkFit
         if (usable >= WarnedBelow) return null;
 
         var when = usable <= 0 ? "even when it is empty" : $"when it is {Math.Round(usable * 100)}% full";
-        var harm = setting == Prefix + "flood_stage" ? "its indices become read-only" : "it gets no more shards";
+        var harm = setting == Prefix + "flood_stage" ? "the node's indices become read-only" : "the node gets no more shards";
         var problem = $"is reached on a volume of {volumeGiB} GiB {when}, and then {harm}";
 
         Remedy remedy = watermark.FreeBytes is null
-            ? "a percentage is the part in use, not the free part: write one such as 85%"
-            : "a size is the space that must stay free: write a smaller one, or percentages such as 85%";
+            ? "use a percentage such as 85%; a percentage means the used space, not the free space"
+            : "use a smaller size, or percentages such as 85%; a size means the space that must stay free";
         return new(usable <= RefusedUpTo ? Treatment.Refused : Treatment.Kept, problem, remedy);
     }
 }
