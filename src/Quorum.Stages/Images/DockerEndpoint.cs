@@ -6,10 +6,11 @@ using Docker.DotNet;
 namespace Quorum.Images;
 
 /// <summary>
-/// The engine that the docker command would use. Docker.DotNet finds only its address, without its TLS files and its context's name.
-/// The embedded AWS compiles this file too.
+/// The Docker engine that the Docker CLI would use. Docker.DotNet finds only the engine's address, so this type also finds the TLS files
+/// and the context name. This file is also compiled into the embedded AWS.
 /// </summary>
-/// <param name="Context">Null for the default context, which the environment describes.</param>
+/// <param name="Context">The name of the Docker context. Null for the default context, which is configured by environment
+/// variables.</param>
 internal sealed record DockerEndpoint(Uri Address, string? Context, DockerTls? Tls)
 {
     private const string DefaultContext = "default";
@@ -18,8 +19,8 @@ internal sealed record DockerEndpoint(Uri Address, string? Context, DockerTls? T
         ? folder
         : Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".docker");
 
-    /// <param name="host">The value of DOCKER_HOST, which wins over the context.</param>
-    /// <exception cref="Exception">Docker's configuration is wrong. Each kind of mistake has its own type.</exception>
+    /// <param name="host">The value of DOCKER_HOST, which overrides the Docker context.</param>
+    /// <exception cref="Exception">Docker's configuration is invalid. The exception type depends on the error.</exception>
     public static DockerEndpoint Read(string? host)
     {
         var folder = ConfigurationFolder(Variable);
@@ -64,7 +65,7 @@ internal sealed record DockerEndpoint(Uri Address, string? Context, DockerTls? T
         }
         catch (JsonException error)
         {
-            // The parser's message could quote a registry's login.
+            // The parser's message is omitted, because it could include registry credentials.
             throw new DockerConfigurationException($"{file} has a mistake in line {error.LineNumber + 1}.");
         }
     }

@@ -31,7 +31,7 @@ public sealed partial class DockerIgnore
             catch (ArgumentException error)
             {
                 throw new StageException(
-                    $"{FileName} line {index + 1}: \"{line}\" is not a pattern: {error.Message}", "Correct or delete the line.");
+                    $"{FileName} line {index + 1}: \"{line}\" is not a valid pattern: {error.Message}", "Correct or delete the line.");
             }
         }
     }

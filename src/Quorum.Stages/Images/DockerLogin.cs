@@ -4,11 +4,11 @@ using Docker.DotNet.Models;
 
 namespace Quorum.Images;
 
-/// <summary>A login at a registry of base images. It is not a record, so that nothing prints its secret.</summary>
-/// <param name="server">The registry, as the engine names it.</param>
+/// <summary>Credentials for a registry of base images. This is a class, because a record's ToString would print the secret.</summary>
+/// <param name="server">The registry's address, in the form that the Docker engine uses.</param>
 internal sealed class DockerLogin(string server, string user, string secret)
 {
-    /// <summary>With this user, the secret is a refresh token of OAuth 2.</summary>
+    /// <summary>The special user name that marks the secret as an OAuth 2 refresh token.</summary>
     public const string TokenUser = "<token>";
 
     public string? RefreshToken => user == TokenUser ? secret : null;

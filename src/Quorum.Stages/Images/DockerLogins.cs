@@ -6,16 +6,22 @@ using Quorum.Foundation;
 
 namespace Quorum.Images;
 
-/// <summary>Finds logins where the docker command does. The engine keeps none, so each pull must bring its own.</summary>
-/// <param name="variable">Reads a variable of this process.</param>
+/// <summary>
+/// Finds registry credentials in the same places as the Docker CLI. The Docker engine stores no credentials, so they must be sent with each
+/// pull.
+/// </summary>
+/// <param name="variable">Reads an environment variable.</param>
 internal sealed class DockerLogins(Func<string, string?> variable)
 {
-    /// <summary>It holds the <c>auths</c> of a configuration, so a job need not write its login to a disk.</summary>
+    /// <summary>
+    /// The environment variable that can hold the <c>auths</c> section of a Docker configuration, so that a CI job need not write
+    /// credentials to disk.
+    /// </summary>
     public const string Variable = "DOCKER_AUTH_CONFIG";
 
     private const string HubServer = "https://index.docker.io/v1/";
 
-    /// <summary>A person may have to unlock a key chain.</summary>
+    /// <summary>The timeout for a credential helper. It allows time for the user to unlock a keychain.</summary>
     private static readonly TimeSpan HelperLimit = TimeSpan.FromMinutes(1);
 
     public static DockerLogins OfThisProcess { get; } = new(Environment.GetEnvironmentVariable);
@@ -26,7 +32,7 @@ internal sealed class DockerLogins(Func<string, string?> variable)
         $"log in with docker login {host}, or give the workflows the secret {Variable}";
 
     /// <returns>Null when there is no login for this registry.</returns>
-    /// <exception cref="StageException">The variable has the wrong form.</exception>
+    /// <exception cref="StageException">DOCKER_AUTH_CONFIG is malformed.</exception>
     public async Task<DockerLogin?> FindAsync(string host, CancellationToken cancellation)
     {
         var server = ServerOf(host);
@@ -41,7 +47,7 @@ internal sealed class DockerLogins(Func<string, string?> variable)
         catch (Exception error)
             when (error is JsonException or FormatException or IOException or UnauthorizedAccessException or Win32Exception)
         {
-            // A public image needs no login, and a registry that wants one says so.
+            // Continue without credentials. A public image needs none, and a private registry will return its own error.
             return null;
         }
     }
@@ -57,9 +63,9 @@ internal sealed class DockerLogins(Func<string, string?> variable)
         }
         catch (Exception error) when (error is JsonException or FormatException)
         {
-            // The parser's message could quote the secret.
+            // The parser's message is omitted, because it could include the secret.
             throw new StageException(
-                $"{Variable} is not a configuration of Docker.",
+                $"{Variable} is not a valid Docker configuration.",
                 """set it to {"auths":{"HOST":{"auth":"LOGIN"}}}, where LOGIN is USER:PASSWORD in base64""");
         }
     }
@@ -110,7 +116,7 @@ internal sealed class DockerLogins(Func<string, string?> variable)
         return new(server, user, secret);
     }
 
-    /// <summary>Older configurations name a registry by a URL, and Docker Hub has several names.</summary>
+    /// <summary>Normalizes a registry address. Older Docker configurations use URLs, and Docker Hub has several host names.</summary>
     private static string ServerOf(string address)
     {
         var host = address.Split("://")[^1].Split('/')[0];

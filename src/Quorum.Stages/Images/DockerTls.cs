@@ -9,11 +9,11 @@ using Microsoft.Net.Http.Client;
 namespace Quorum.Images;
 
 /// <summary>
-/// Connects to a Docker engine over TLS. Docker.DotNet's own package for this does not check the engine's host name.
-/// The embedded AWS compiles this file too.
+/// Connects to a Docker engine over TLS. Docker.DotNet's TLS package is not used, because it does not verify the engine's host name. This
+/// file is also compiled into the embedded AWS.
 /// </summary>
-/// <param name="folder">It may hold <c>ca.pem</c>, and <c>cert.pem</c> with <c>key.pem</c>.</param>
-/// <param name="verifies">False when the user has told Docker to accept any certificate.</param>
+/// <param name="folder">The folder with the optional files <c>ca.pem</c>, <c>cert.pem</c> and <c>key.pem</c>.</param>
+/// <param name="verifies">False if Docker is configured to accept any certificate.</param>
 internal sealed class DockerTls(string folder, bool verifies) : IAuthProvider
 {
     private readonly string _caFile = Path.Combine(folder, "ca.pem"), _certificateFile = Path.Combine(folder, "cert.pem");
@@ -37,14 +37,16 @@ internal sealed class DockerTls(string folder, bool verifies) : IAuthProvider
         }
     }
 
-    /// <summary>Windows cannot use a key for TLS that comes straight from PEM.</summary>
+    /// <summary>
+    /// Reads the client certificate and converts it to PKCS #12, because Windows cannot use a key loaded directly from PEM for TLS.
+    /// </summary>
     private X509Certificate2 ReadClientCertificate()
     {
         using var pair = X509Certificate2.CreateFromPemFile(_certificateFile, Path.Combine(folder, "key.pem"));
         return X509CertificateLoader.LoadPkcs12(pair.Export(X509ContentType.Pkcs12), password: null);
     }
 
-    /// <summary>It throws instead of returning false, so that the user learns the reason.</summary>
+    /// <summary>Verifies the Docker engine's certificate. Throws instead of returning false, so that the user sees the reason.</summary>
     private bool Verify(object sender, X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors)
     {
         if (!verifies) return true;

@@ -3,7 +3,7 @@ using Quorum.Images.Config;
 
 namespace Quorum.Images;
 
-/// <summary>One instruction with its continued lines joined. Lines are counted from 1.</summary>
+/// <summary>One Dockerfile instruction, with its continuation lines joined. Line numbers start at 1.</summary>
 internal sealed partial record Instruction(int Line, int LastLine, string Text)
 {
     /// <summary>The paths that COPY or ADD takes from the context, written as words or as a JSON array.</summary>
@@ -74,14 +74,14 @@ internal sealed partial class Dockerfile(string text)
     public List<Instruction> Instructions { get; } = [.. Join(text)];
 
     /// <summary>
-    /// The instructions that make the image: first those of the stages that the last stage starts from, then its own.
+    /// The instructions that build the final image: those of the last build stage, preceded by those of the stages it is based on.
     /// </summary>
     public List<Instruction> Final => field ??= ReadFinal();
 
-    /// <summary>The variables that ENV steps set, each with its last value and that step's line.</summary>
+    /// <summary>The variables set by ENV steps, each with its final value and the line number where that value is set.</summary>
     public List<Setting> Environment => field ??= ReadEnvironment();
 
-    /// <summary>Returns true when a COPY or ADD may take this path of the context.</summary>
+    /// <summary>Returns true if a COPY or ADD step may copy the given path of the build context.</summary>
     public bool Copies(string path)
     {
         _sources ??= [.. Instructions.SelectMany(each => each.Sources).Select(Matcher)];
@@ -89,8 +89,8 @@ internal sealed partial class Dockerfile(string text)
     }
 
     /// <summary>
-    /// Returns a test for the paths that a source of COPY names. A variable may stand for anything, and a malformed
-    /// pattern names no path.
+    /// Returns a predicate for the paths that a COPY source matches. A variable in the source matches anything, and a malformed pattern
+    /// matches nothing.
     /// </summary>
     public static Func<string, bool> Matcher(string source)
     {
@@ -108,7 +108,7 @@ internal sealed partial class Dockerfile(string text)
     }
 
     /// <summary>
-    /// Returns the image that the last stage starts from. It follows earlier stages and fills in the build arguments.
+    /// Returns the base image of the last build stage, after resolving references to earlier stages and expanding build arguments.
     /// </summary>
     public (int Line, string Image) Base(IReadOnlyDictionary<string, string> arguments)
     {
@@ -139,13 +139,13 @@ internal sealed partial class Dockerfile(string text)
     }
 
     /// <summary>
-    /// Returns the text with a step after the last FROM that installs the plugins. Without plugins there is no such
-    /// step, because a RUN needs an emulator to build for another platform.
+    /// Returns the Dockerfile with a plugin installation step added after the last FROM. No step is added if there are no plugins, because
+    /// any RUN step requires an emulator in a cross-platform build.
     /// </summary>
-    /// <param name="before">The steps that bring the plugins' files.</param>
+    /// <param name="before">The steps that copy the plugins' files into the image.</param>
     public string Installing(IEnumerable<string> plugins, IEnumerable<string> before)
     {
-        // Plugins that the Dockerfile installs are skipped, because the tool fails on one that is installed already.
+        // Skip plugins that the Dockerfile already installs, because elasticsearch-plugin fails if a plugin is installed twice.
         var installed = Instructions
             .Where(each => each.Is("RUN") && each.Text.Contains(PluginTool, StringComparison.Ordinal))
             .SelectMany(each => each.Text.Split(' ', '"', '\'', ';'));
@@ -220,7 +220,7 @@ internal sealed partial class Dockerfile(string text)
         .Skip(1)
         .Where(word => !word.StartsWith('-'));
 
-    // Comments and blank lines between continued lines do not count.
+    // Comments and blank lines between continuation lines are ignored.
     private static IEnumerable<Instruction> Join(string text)
     {
         var first = 0;

@@ -17,8 +17,8 @@ public static class DockerfileLint
     private static readonly (string Pattern, string Problem, string Remedy)[] Rules =
     [
         ($@"^(?!({Known})\b)\S+", "is an unknown instruction", "correct the typing mistake, or end the line before it with a backslash"),
-        (@"^(?!CMD)\w+$", "is without arguments", "complete or delete it"),
-        ($@"^\w+ (--\S+ +)*--({ForBuildKit})\b", "needs BuildKit", "copy what it needs; a file keeps its execute bit"),
+        (@"^(?!CMD)\w+$", "has no arguments", "complete or delete it"),
+        ($@"^\w+ (--\S+ +)*--({ForBuildKit})\b", "needs BuildKit", "remove the flag and use a plain COPY, which keeps execute bits"),
         (@"^(RUN|COPY|ADD)\b.*?[\s;&|(]<<-?\s*[""']?[A-Z_]+", "is a here-document: it needs BuildKit", "COPY a file with the text"),
         (@"\$\{?(BUILD|TARGET)(PLATFORM|OS|ARCH|VARIANT)\b", "is set by BuildKit only", "declare an ARG of your own and pass it"),
         (@"^FROM (--\S+ +)*\S+:latest\b", "is a moving tag", "name a version and pin its digest in base.lock.json"),
@@ -36,7 +36,10 @@ public static class DockerfileLint
             foreach (var (pattern, problem, remedy) in Rules)
                 if (Regex.Match(text, pattern, RegexOptions.IgnoreCase) is { Success: true } match) Add(line, $"{match} {problem}", remedy);
             foreach (var source in instruction.Sources.Where(source => !source.Contains('$') && !Exists(source, entries)))
-                Add(line, $"{source}: no such file in the context after .dockerignore", "correct the path, or keep it with a \"!\" line");
+                Add(
+                    line,
+                    $"{source}: no such file in the build context after .dockerignore is applied",
+                    "correct the path, or include the file with a \"!\" line in .dockerignore");
         }
 
         var first = instructions.Find(each => !each.Is("ARG"));

@@ -75,7 +75,7 @@ public sealed class EngineFinder(string? host = null)
         {
             throw new StageException(
                 $"{HostVariable}={_host} cannot be used: {error.Message}",
-                $"Give {HostVariable}=unix:///var/run/docker.sock or tcp://host:port (ssh:// is not supported). "
+                $"Set {HostVariable}=unix:///var/run/docker.sock or tcp://host:port (ssh:// is not supported). "
                     + "For TLS, check the files in DOCKER_CERT_PATH.",
                 error);
         }
@@ -104,18 +104,18 @@ public sealed class EngineFinder(string? host = null)
         var (what, wayOut) = (error.GetBaseException(), error) switch
         {
             (SocketException { SocketErrorCode: SocketError.AccessDenied }, _) => (
-                $"This user may not use the Docker engine at {address}.",
+                $"This user has no permission to use the Docker engine at {address}.",
                 "Add the user to the group docker, or set DOCKER_HOST to an engine of your own."),
             (SocketException { SocketErrorCode: SocketError.ConnectionRefused }, _) => (
                 $"The Docker engine at {address} is not running.", "Start it (systemctl start docker), or set DOCKER_HOST."),
             (_, OperationCanceledException) => (
-                $"The Docker engine at {address} did not answer within {AnswerLimit.TotalSeconds:0} s.",
+                $"The Docker engine at {address} did not respond within {AnswerLimit.TotalSeconds:0} s.",
                 "Check DOCKER_HOST and the engine's load."),
             (var cause, AuthenticationException) => ($"TLS to the Docker engine at {address} failed: {cause.Message}", TlsRemedy),
             (_, DockerApiException { StatusCode: HttpStatusCode.BadRequest }) => (
                 $"The Docker engine at {address} refused the request, and may require TLS.", TlsRemedy),
             (_, HttpRequestException) => ($"There is no Docker engine at {address}.", "Install and start Docker, or set DOCKER_HOST."),
-            _ => ($"What answers at {address} is not a Docker engine: {error.Message}", "Check DOCKER_HOST."),
+            _ => ($"The server at {address} is not a Docker engine: {error.Message}", "Check DOCKER_HOST."),
         };
         return new(what, wayOut, error);
     }

@@ -3,13 +3,13 @@ using Quorum.Input.Text;
 namespace Quorum.Images;
 
 /// <summary>
-/// The files that start a node. They come from this assembly, so that an update of Quorum updates them.
+/// The entry point files that start a node. They are embedded in this assembly, so they are updated together with Quorum.
 /// </summary>
 public static class EntryPointFiles
 {
     public const string Script = "quorum-entrypoint.sh";
 
-    /// <summary>Each file's name, with the SHA-256 of the copy that the first release gave to teams.</summary>
+    /// <summary>Each file's name, with the SHA-256 of the copy that Quorum's first release put into teams' repositories.</summary>
     private static readonly (string Name, string Released)[] Files =
     [
         (Script, "29e14f5ecced61e251505a88578b9ee4d3a144d0f2a27f95d464fafdfdd44c62"),
@@ -24,7 +24,9 @@ public static class EntryPointFiles
         return bytes;
     }
 
-    /// <summary>Adds the files that the Dockerfile copies. A copy that the team has edited is kept.</summary>
+    /// <summary>
+    /// Adds the entry point files that the Dockerfile copies to the build context. A team's edited copy takes precedence.
+    /// </summary>
     internal static BuildContext AddTo(BuildContext context, Dockerfile dockerfile, Findings findings)
     {
         var entries = context.Entries.ToDictionary(entry => entry.Path);
@@ -35,12 +37,12 @@ public static class EntryPointFiles
                 var isEdited = Convert.ToHexStringLower(copy.Sha256) != released;
                 if (isEdited)
                 {
-                    const string problem = "this copy is used instead of Quorum's and gets no updates";
+                    const string problem = "this copy is used instead of Quorum's built-in file, and gets no updates";
                     findings.Warn(name, null, problem, "delete it unless you need it");
                     continue;
                 }
 
-                findings.Warn(name, null, "this copy is no longer used, because Quorum brings its own", "delete it");
+                findings.Warn(name, null, "this copy is no longer used, because the file is now built into Quorum", "delete it");
             }
 
             entries[name] = new(name, ContextKind.File, executable: name == Script, "", Read(name));

@@ -5,7 +5,7 @@ using Quorum.Input.Text;
 namespace Quorum.Images;
 
 /// <summary>Bytes that can be read any number of times and need not be in memory.</summary>
-/// <param name="open">Returns a seekable stream. The content begins at its position.</param>
+/// <param name="open">Returns a seekable stream that is positioned at the start of the content.</param>
 public sealed class FileContent(Func<Stream> open)
 {
     private const long MaxScratchInMemory = 1 << 20;
@@ -29,7 +29,7 @@ public sealed class FileContent(Func<Stream> open)
 
     internal bool StartsWith(ReadOnlySpan<byte> start) => start.SequenceEqual(Head(start.Length));
 
-    /// <summary>Returns the first bytes. It returns fewer when the content is shorter.</summary>
+    /// <summary>Returns up to <paramref name="count"/> bytes from the start of the content.</summary>
     internal byte[] Head(int count)
     {
         using var reader = new BinaryReader(Open());
@@ -46,8 +46,7 @@ public sealed class FileContent(Func<Stream> open)
     }
 
     /// <summary>
-    /// Returns a stream with what <paramref name="write"/> writes, ready to be read. Large content goes to a temporary
-    /// file.
+    /// Buffers the output of <paramref name="write"/> and returns it as a readable stream. Large content is buffered in a temporary file.
     /// </summary>
     internal static Stream Spool(long expectedBytes, Action<Stream> write)
     {

@@ -42,9 +42,9 @@ public sealed class ImageBuilder(DockerEngine engine, BuildContext context, stri
         return built == part.Architecture
             ? steps
             : throw new StageException(
-                $"The {engine.Name} was asked for {part.Platform} and built {built}: the base image has no other, or the engine "
-                    + "ignores the platform.",
-                "Give a BaseImage that has the platform, or build on a machine of that platform.");
+                $"The {engine.Name} was asked for {part.Platform} and built {built}. Either the base image lacks the requested "
+                    + "platform, or the engine ignores the platform.",
+                "Set BaseImage to an image that supports the platform, or build on a machine of that platform.");
 
         async Task<string> ArchitectureAsync() => (await engine.Client.Images.InspectImageAsync(part.Name, cancellation)).Architecture;
     }

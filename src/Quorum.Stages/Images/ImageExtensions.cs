@@ -5,7 +5,7 @@ using Quorum.Running;
 
 namespace Quorum.Images;
 
-/// <summary>Lets the commands of a run share its images.</summary>
+/// <summary>Shares the planned, built and pushed images between the commands of a run.</summary>
 internal static class ImageExtensions
 {
     extension(StageContext context)
@@ -47,5 +47,5 @@ internal static class ImageExtensions
     }
 }
 
-/// <summary>What the nodes run instead of the pushed image, because a rollback is in effect.</summary>
+/// <summary>The image that the nodes keep running instead of the newly pushed image while a rollback is in effect.</summary>
 internal sealed record HeldImage(PushedImage Image, string Version);

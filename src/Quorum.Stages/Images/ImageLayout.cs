@@ -5,7 +5,7 @@ using Quorum.Input.Text;
 namespace Quorum.Images;
 
 /// <summary>
-/// Works out where COPY and ADD put the files of the context. Paths in the image have no leading slash here.
+/// Determines where COPY and ADD steps place the build context's files in the image. In this class, image paths have no leading slash.
 /// </summary>
 internal sealed class ImageLayout
 {
@@ -52,15 +52,15 @@ internal sealed class ImageLayout
         _inImage.Where(each => Path.GetFileName(each.Key) == name).Select(each => each.Value);
 
     /// <summary>
-    /// Reports the links that lead nowhere. COPY of a folder keeps its links as they are written, wherever they lead.
+    /// Reports symbolic links that would be broken in the image. COPY preserves the links in a folder without copying their targets.
     /// </summary>
     /// <param name="root">The team's repository.</param>
     public void CheckLinks(string root, Findings findings)
     {
-        Remedy remedy = "put the files themselves here, or COPY them from this folder to that place";
+        Remedy remedy = "replace the link with the files themselves, or COPY the files from this folder to the link's target";
         foreach (var link in _brokenSources)
         {
-            var problem = $"the link to {link.Target} leads to no file of the build context";
+            var problem = $"the link to {link.Target} does not point to a file in the build context";
             findings.Refuse(link.Path, null, problem, remedy);
         }
 
@@ -68,11 +68,11 @@ internal sealed class ImageLayout
         {
             if (ExistsInImage(place)) continue;
 
-            var problem = $"the link to {link.Target} leads to no file that the image gets from this folder";
+            var problem = $"the link to {link.Target} does not point to a file that is copied into the image";
             if (LeadsToTeamsFile(link, root) || ConfigFolder.IsSettings(link.Path))
                 findings.Refuse(link.Path, null, problem, remedy);
             else
-                findings.Warn(link.Path, null, problem, $"unless the base image has it, {remedy}");
+                findings.Warn(link.Path, null, problem, $"unless the base image has the link's target, {remedy}");
         }
     }
 
@@ -130,7 +130,7 @@ internal sealed class ImageLayout
 
     private void CopyPath(string path, string target)
     {
-        // The engine follows a link that COPY names, but not out of the context.
+        // If a COPY source is a symbolic link, Docker follows it, but only within the build context.
         var end = Follow(path, _inContext);
         var entry = end is null ? null : _inContext.GetValueOrDefault(end);
         if (entry is { Kind: ContextKind.File })
@@ -167,7 +167,7 @@ internal sealed class ImageLayout
         return Follow(joined, []) ?? "";
     }
 
-    /// <returns>The path without links and dots, or null when it leads above the root or in a circle.</returns>
+    /// <returns>The path with links, "." and ".." resolved. Null if the path leads above the root or its links form a loop.</returns>
     private static string? Follow(string path, Dictionary<string, ContextEntry> entries)
     {
         var done = new List<string>();

@@ -36,7 +36,7 @@ internal sealed class ImageSignature(HttpClient http, PublicRegistry registry, s
         }
         throw new StageException(
             $"The registry's {repository}@{digest} is not signed by the key of {keyAddress}: it may not be the publisher's image.",
-            $"ask the publisher; --skip-rules {Rule} pins it all the same");
+            $"contact the publisher, or pin the image anyway with --skip-rules {Rule}");
     }
 
     private async Task<IReadOnlyList<(byte[] Payload, byte[] Signature)>> SignaturesAsync(

@@ -10,10 +10,8 @@ using Setting = Quorum.Images.Config.Setting;
 
 namespace Quorum.Images;
 
-/// <summary>
-/// A team's <c>images/elasticsearch</c> folder, checked and turned into the context that the engine receives.
-/// </summary>
-/// <param name="NotChecked">The settings of x-pack and other modules. There is no list to check their names.</param>
+/// <summary>A team's <c>images/elasticsearch</c> folder, validated and converted into a Docker build context.</summary>
+/// <param name="NotChecked">The settings of X-Pack and other modules, for which Quorum has no list of valid names.</param>
 public sealed partial record ImageSource(
     BuildContext Context, IReadOnlyList<string> Warnings, IReadOnlyList<string> NotChecked)
 {
@@ -21,23 +19,22 @@ public sealed partial record ImageSource(
     internal PlannedAttributes Attributes { get; private init; } =
         new(new Dictionary<string, string?>(), AreAll: false);
 
-    /// <summary>What the definitions in <c>cluster/</c> are held against.</summary>
+    /// <summary>The image's node attributes and files, which are used to validate the definitions in <c>cluster/</c>.</summary>
     internal NodeImage Node => new(Attributes, ConfigFiles, ConfigFilesAreAll);
 
     private HashSet<string> ConfigFiles { get; init; } = [];
 
     private bool ConfigFilesAreAll { get; init; }
 
-    /// <summary>The warnings and the unchecked names, as facts for the outcome of a stage.</summary>
+    /// <summary>The warnings and the names of unchecked settings, as entries for a stage's report.</summary>
     public KeyValuePair<string, string>[] Facts =>
     [
         .. Warnings.Select(warning => KeyValuePair.Create(StageOutcome.Warning, warning)),
         .. NotChecked.Select(name => KeyValuePair.Create("name not checked", name)),
     ];
 
-    /// <exception cref="StageException">
-    /// Something would not build, would not start, or would do harm. The message has one line for each problem.
-    /// </exception>
+    /// <exception cref="StageException">The image would not build, would not start, or would be unsafe. The message has one line for each
+    /// problem.</exception>
     public static ImageSource Read(QuorumSettings settings, PlannedNodes nodes)
     {
         var findings = new Findings();
@@ -92,8 +89,8 @@ public sealed partial record ImageSource(
         ["ELASTICSEARCH_VERSION"] = settings.ElasticsearchVersion,
     };
 
-    /// <summary>Checks what holds for the Dockerfile of either image.</summary>
-    /// <returns>The image that it starts from.</returns>
+    /// <summary>Runs the Dockerfile checks that apply to both the Elasticsearch and the Kibana image.</summary>
+    /// <returns>The Dockerfile's base image.</returns>
     internal static string CheckDockerfile(
         ImageKind kind, string text, BuildContext context, QuorumSettings settings, Findings findings)
     {
@@ -122,8 +119,8 @@ public sealed partial record ImageSource(
         return Encoding.UTF8.GetString(TextFile.WithoutMark(context.Dockerfile));
     }
 
-    // Snapshots on an AWS account go to S3, which needs a plugin before 8.0. Only the official image gets it, because
-    // another base image may have it already, and installing it twice fails.
+    // Snapshots on AWS go to S3, which needs a plugin before Elasticsearch 8.0. The plugin is added only to the official image, because a
+    // custom base image may already include it, and installing a plugin twice fails.
     private static bool NeedsS3Plugin(QuorumSettings settings, ElasticsearchVersion version, string baseImage)
     {
         var isOfficial = baseImage.StartsWith(QuorumSettings.OfficialImages, StringComparison.Ordinal);
@@ -142,7 +139,7 @@ public sealed partial record ImageSource(
             .ToDictionary(setting => setting.Name[prefix.Length..], LiteralValue);
     }
 
-    /// <returns>Null for a list, and for a value that only the node can fill in.</returns>
+    /// <returns>Null if the value is a list, or contains a variable that is expanded only when the node starts.</returns>
     private static string? LiteralValue(Setting setting)
     {
         if (setting.Values is not [var value]) return null;
@@ -150,7 +147,7 @@ public sealed partial record ImageSource(
         return value.Contains("${", StringComparison.Ordinal) ? null : value;
     }
 
-    // A zip file or a commit from Windows loses a script's execute bit.
+    // Scripts are marked as executable, because the execute bit is lost in a zip file or in a commit made on Windows.
     private static ContextEntry Runnable(ContextEntry entry)
     {
         var content = entry.Content.WithoutMark();
@@ -158,7 +155,8 @@ public sealed partial record ImageSource(
         return isScript ? entry with { Executable = true, Content = content } : entry;
     }
 
-    // If FROM had another version, an upgrade would be rolled out as a configuration change, and even be rolled back.
+    // The version in FROM must match ElasticsearchVersion. Otherwise Quorum would treat an upgrade as a configuration change, and might
+    // even roll it back.
     private static void CheckBase(int line, string baseImage, QuorumSettings settings, Findings findings)
     {
         Remedy remedy = "write ARG BASE_IMAGE and FROM ${BASE_IMAGE}";
@@ -170,14 +168,14 @@ public sealed partial record ImageSource(
                 line,
                 $"FROM has version {version.Value}, but ElasticsearchVersion is {settings.ElasticsearchVersion}",
                 $"{remedy}, and set ElasticsearchVersion to the version you want: "
-                    + $"the plan and the version rules go by it");
+                    + $"the plan and the version checks rely on that setting");
         }
         else if (baseImage.Length > 0 && baseImage != settings.BaseImage)
         {
             findings.Warn(
                 BuildContext.DockerfileName,
                 line,
-                $"FROM {baseImage} is built, not BaseImage with its pinned digest",
+                $"FROM {baseImage} bypasses the BaseImage setting and its pinned digest",
                 $"{remedy}, and set BaseImage");
         }
     }
@@ -190,7 +188,10 @@ public sealed partial record ImageSource(
         baseImage.Split(':')[0] + ":"
             is QuorumSettings.OfficialImages or QuorumSettings.TestImages or QuorumSettings.SecureTestImages;
 
-    /// <summary>ADD unpacks archives and downloads, and COPY may take from another image.</summary>
+    /// <summary>
+    /// Returns true if a step may add files that are not in the build context. ADD can unpack archives and download URLs, and <c>COPY
+    /// --from</c> copies from another image.
+    /// </summary>
     private static bool TakesOtherFiles(Instruction step) =>
         step.Is("ADD") || (step.Is("COPY") && step.Text.Contains("--from", StringComparison.OrdinalIgnoreCase));
 

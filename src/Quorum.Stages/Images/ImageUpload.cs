@@ -8,7 +8,7 @@ using Quorum.Running;
 
 namespace Quorum.Images;
 
-/// <summary>Sends a built image to its repository, and has ECR confirm each digest.</summary>
+/// <summary>Pushes a built image to its repository, and verifies each digest with ECR.</summary>
 /// <param name="uri">The address of the repository.</param>
 internal sealed class ImageUpload(
     CommandRun run, BuiltImage built, string uri, EcrRepository repository, OciRegistry registry, RegistryLogin login)
@@ -16,24 +16,24 @@ internal sealed class ImageUpload(
     private static readonly TimeSpan ConfirmLimit = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan ConfirmPause = TimeSpan.FromSeconds(1);
 
-    /// <param name="done">Gets a few words for each thing that was pushed.</param>
+    /// <param name="done">Receives a short description of each image or index that was pushed.</param>
     public async Task<ImageDetail> RunAsync(List<string> done)
     {
         using var writing = run.Context.Facts.SuspendForAWriter();
         if (built.Digest is not null)
         {
             throw new StageException(
-                $"{uri}:{built.Tag} was in the registry when BuildImage looked and is gone now.",
+                $"{uri}:{built.Tag} was in the registry when BuildImage checked, but is gone now.",
                 "Run BuildImage and PushToEcr again: they rebuild it.");
         }
 
-        // Docker uses no client of ours.
+        // Docker does not push through Quorum's AWS clients, which track changes, so the change is announced explicitly.
         await run.Context.Aws.Changes.AnnounceAsync(Change.Prepares);
 
         using var engine = built.Packed is null ? await new EngineFinder().DockerAsync(run.Cancellation) : null;
         foreach (var part in built.Parts)
         {
-            // An immutable tag stands for its input, so what another run has pushed is used as it is.
+            // The tag is an immutable hash of the image's input, so an image that another run pushed with this tag can be reused.
             if (await repository.ImageAsync(part.Tag, run.Cancellation) is not null) continue;
 
             var result = await PushAsync(part, engine);
@@ -43,7 +43,7 @@ internal sealed class ImageUpload(
 
         if (built.Parts.Count == 1) return await ConfirmAsync(built.Tag, digest: null);
 
-        done.Add($"one index over {string.Join(" and ", built.Parts.Select(part => part.Platform))}");
+        done.Add($"one image index for {string.Join(" and ", built.Parts.Select(part => part.Platform))}");
         return await ConfirmAsync(built.Tag, await PushIndexAsync());
     }
 
@@ -76,7 +76,7 @@ internal sealed class ImageUpload(
         return await registry.PutManifestAsync(built.Tag, index, run.Cancellation);
     }
 
-    // Right after a write, ECR may still answer with the state before it.
+    // ECR is eventually consistent, so it may not list an image immediately after the push.
     private async Task<ImageDetail> ConfirmAsync(string tag, string? digest)
     {
         var wait = new Wait("ECR to list the image", ConfirmLimit, ConfirmPause, run.Context.Clock);
@@ -87,7 +87,7 @@ internal sealed class ImageUpload(
             if (digest is null || digest == image.ImageDigest) return image;
 
             throw new StageException(
-                $"{uri}:{tag}: {digest} was pushed, ECR has {image.ImageDigest}.",
+                $"{uri}:{tag} was pushed with digest {digest}, but ECR has {image.ImageDigest} for this tag.",
                 "Run BuildImage and PushToEcr again: they use the existing image.");
         }
 

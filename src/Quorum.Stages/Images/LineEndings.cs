@@ -12,7 +12,8 @@ internal static class LineEndings
     private const byte Cr = (byte)'\r';
 
     /// <summary>
-    /// Returns true for text that has CRLF. As in git, text has no NUL at its beginning and an LF after every CR.
+    /// Returns true for a text file with CRLF line endings. As in git, a file counts as text if it has no NUL byte near its start and every
+    /// CR is followed by an LF.
     /// </summary>
     public static bool IsTextWithCrLf(Stream stream)
     {
@@ -26,7 +27,7 @@ internal static class LineEndings
             var hasLoneCr = block[..^1].Count(Cr) != block.Count("\r\n"u8);
             if (hasLoneCr) return false;
 
-            // A CR at the end of a block has its LF in the next byte of the stream.
+            // If a block ends with a CR, the next byte of the stream must be an LF.
             if (block[^1] == Cr && stream.ReadByte() != '\n') return false;
 
             hasCr |= block.Contains(Cr);

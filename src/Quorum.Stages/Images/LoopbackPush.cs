@@ -4,8 +4,8 @@ using Docker.DotNet.Handler.Abstractions;
 namespace Quorum.Images;
 
 /// <summary>
-/// Adds <c>tlsVerify=false</c> to a push to a loopback address. Podman needs it to use plain HTTP there, and Docker
-/// ignores it. Docker.DotNet has no such parameter, and an auth provider is its way to change a request.
+/// Adds <c>tlsVerify=false</c> to a push to a loopback address. Podman needs this parameter to use plain HTTP, and Docker ignores it.
+/// Docker.DotNet lacks the parameter, so this class acts as an auth provider, which can modify requests.
 /// </summary>
 internal sealed class LoopbackPush(DockerTls? tls) : IAuthProvider
 {

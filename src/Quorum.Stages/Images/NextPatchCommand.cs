@@ -4,7 +4,7 @@ using Quorum.Running;
 
 namespace Quorum.Images;
 
-/// <summary>Configures the newest patch of the present minor version.</summary>
+/// <summary>Updates the configuration to the newest patch release of the current Elasticsearch minor version.</summary>
 internal sealed record NextPatchCommand : Command
 {
     public override Effect Effect => Effect.ChangesThisMachine;

@@ -4,7 +4,7 @@ using Quorum.Running;
 
 namespace Quorum.Images;
 
-/// <summary>Writes the base image's present digest into its lock file.</summary>
+/// <summary>Writes the base image's current digest into its lock file.</summary>
 internal sealed record PinBaseImageCommand : Command
 {
     public override Effect Effect => Effect.ChangesThisMachine;

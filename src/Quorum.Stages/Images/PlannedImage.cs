@@ -11,18 +11,18 @@ namespace Quorum.Images;
 /// <summary>The image that the repository describes: its folder, its tag, and whether the registry has it.</summary>
 internal sealed class PlannedImage(StageContext context, QuorumSettings settings)
 {
-    // The previews of three stages ask for the tag.
+    // The tag is cached, because the previews of three stages need it.
     private string? _tag;
 
     public PlannedImage(StageContext context) : this(context, context.Settings)
     {
     }
 
-    /// <summary>The settings of this image. Kibana's image has its own.</summary>
+    /// <summary>The settings for this image. The Elasticsearch and Kibana images have separate settings.</summary>
     public QuorumSettings Settings => settings;
 
     /// <summary>The image's folder, read once.</summary>
-    /// <exception cref="StageException">The folder is refused.</exception>
+    /// <exception cref="StageException">The folder's content is invalid.</exception>
     public ImageSource Source => field ??= settings.AreOfKibana ? KibanaSource.Read(settings) : ReadSource(settings);
 
     /// <summary>Kibana's image, or null when the cluster has no Kibana.</summary>
@@ -34,7 +34,7 @@ internal sealed class PlannedImage(StageContext context, QuorumSettings settings
         var slots = settings.Infra.Slots;
         var largest = slots.Select(slot => slot.InstanceType).MaxBy(TaskDefinitionSpec.MemoryMiB)!;
 
-        // A group's own heap overrides that of the image, so such a group does not limit the image's heap.
+        // A node group's own heap size overrides the image's heap size, so the image's heap need not fit that group's instances.
         var withImagesHeap = slots.Where(slot => slot.HeapMiB is null).Select(slot => slot.InstanceType);
         var smallest = TaskDefinitionSpec.Smallest(withImagesHeap.DefaultIfEmpty(largest));
 
@@ -49,7 +49,9 @@ internal sealed class PlannedImage(StageContext context, QuorumSettings settings
 
     public string Name(string tag) => $"{settings.RepositoryName}:{tag}";
 
-    /// <summary>Says why an account refuses the base images. It is null when they are pinned, and on the embedded AWS.</summary>
+    /// <summary>
+    /// The error for base images that are not pinned to a digest. Null if all are pinned, and always null on the embedded AWS.
+    /// </summary>
     internal StageException? MissingPin
     {
         get
@@ -60,23 +62,23 @@ internal sealed class PlannedImage(StageContext context, QuorumSettings settings
         }
     }
 
-    /// <summary>Returns the tag for the present input, and its digest when the registry has it.</summary>
-    /// <exception cref="StageException">The input is refused.</exception>
+    /// <summary>Returns the tag for the current files and settings, and the image's digest if the registry has that tag.</summary>
+    /// <exception cref="StageException">The files or settings are invalid.</exception>
     public async Task<(string Tag, string? Digest)> LookAsync(CancellationToken cancellation)
     {
         _tag ??= await TagAsync(cancellation, mustBePinned: settings.Cloud == CloudKind.Aws);
         return (_tag, await DigestAsync(_tag, cancellation));
     }
 
-    /// <summary>Returns null when the registry does not have this tag.</summary>
+    /// <summary>Returns the digest of the image with this tag, or null if the registry does not have the tag.</summary>
     public async Task<string?> DigestAsync(string tag, CancellationToken cancellation)
     {
         var image = await new EcrRepository(context.Aws.Ecr, settings).ImageAsync(tag, cancellation);
         return image?.ImageDigest;
     }
 
-    /// <summary>Returns the tag for the present input, without asking a registry.</summary>
-    /// <param name="mustBePinned">False accepts a base image that is not pinned yet.</param>
+    /// <summary>Returns the tag for the current files and settings, without querying ECR.</summary>
+    /// <param name="mustBePinned">Whether the base image must be pinned to a digest.</param>
     public async Task<string> TagAsync(CancellationToken cancellation, bool mustBePinned = false)
     {
         using var input = await ReadAsync(mustBePinned, cancellation);
@@ -89,8 +91,8 @@ internal sealed class PlannedImage(StageContext context, QuorumSettings settings
         var baseDigest = BaseLock.Read(settings.Root).DigestOf(settings.BaseImage, mustBePinned);
         var arguments = ImageSource.Arguments(settings, baseDigest);
 
-        // On an account only a Docker engine builds, but unchanged input must not require one.
-        // On the embedded AWS the tag tells whether the image was built or only packed.
+        // On real AWS, the tag is computed without Docker, so that an unchanged image needs no Docker engine. On the embedded AWS, the tag
+        // depends on whether an engine can build the image, or the files are only packed for simulated nodes.
         var (engine, whyNoEngine) = settings.OnThisMachine
             ? await new EngineFinder().FindAsync(settings, cancellation)
             : (null, null);
@@ -102,8 +104,9 @@ internal sealed class PlannedImage(StageContext context, QuorumSettings settings
 }
 
 /// <summary>Everything that goes into one build of an image.</summary>
-/// <param name="Engine">The Docker engine, if one had to be found for the tag.</param>
-/// <param name="WhyNoEngine">Why the files are only packed, for simulated nodes. It is null for a real build.</param>
+/// <param name="Engine">The Docker engine, if one was looked up to compute the tag.</param>
+/// <param name="WhyNoEngine">Why no Docker engine can build the image, in which case the files are only packed for simulated nodes. Null
+/// for a real build.</param>
 internal sealed record ImageInput(
     BuiltImage Image, Dictionary<string, string> Arguments, DockerEngine? Engine, string? WhyNoEngine) : IDisposable
 {

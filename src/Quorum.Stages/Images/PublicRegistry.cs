@@ -14,7 +14,7 @@ internal sealed partial class PublicRegistry(HttpClient http, string host, Docke
     {
         var colon = reference.LastIndexOf(':');
         if (colon <= reference.LastIndexOf('/') || reference.Contains('@'))
-            throw new StageException($"{reference} is not repository:tag.", "Give BaseImage a tag and no digest.");
+            throw new StageException($"{reference} is not in the form repository:tag.", "Give BaseImage a tag and no digest.");
         var (path, tag) = (reference[..colon], reference[(colon + 1)..]);
         return path.Split('/', 2) is [var host, var name] && (host.Contains('.') || host.Contains(':') || host == "localhost")
             ? (host, name, tag)
@@ -66,7 +66,7 @@ internal sealed partial class PublicRegistry(HttpClient http, string host, Docke
         answer.EnsureSuccessStatusCode();
         var body = JsonNode.Parse(await answer.Content.ReadAsStringAsync(cancellation));
         var token = (body?["token"] ?? body?["access_token"])?.GetValue<string>()
-            ?? throw new StageException($"{address.Host} gave no token.", "Run PinBaseImage again later.");
+            ?? throw new StageException($"The registry's login server {address.Host} returned no token.", "Run PinBaseImage again later.");
         return new("Bearer", token);
     }
 

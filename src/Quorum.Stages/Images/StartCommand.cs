@@ -12,15 +12,17 @@ internal static class StartCommand
     private const string Place = $"/usr/local/bin/{Script}";
     private const string CopyStep = $"COPY {Script} NodeLock.java /usr/local/bin/";
     private const string EntryStep = $"""ENTRYPOINT ["{Place}"]""";
-    private const string Without = "a node has no TLS, bootstrap, keystore or volume guard";
+    private const string Without = "a node has no TLS, cluster bootstrap, keystore or data volume check";
 
-    /// <summary>This argument starts a node. With any other argument, the entry point only runs that command.</summary>
+    /// <summary>The entry point argument that starts a node. The entry point runs any other argument as an ordinary command.</summary>
     private const string Server = "eswrapper";
 
-    /// <summary>Only the entry point reads this variable, so it identifies a team's renamed copy of it.</summary>
+    /// <summary>
+    /// A variable that only Quorum's entry point reads. A script that mentions it is taken to be a renamed copy of the entry point.
+    /// </summary>
     private const string OwnVariable = "QUORUM_INITIAL_MASTER_NODES";
 
-    /// <returns>The text, with the missing steps added at its end.</returns>
+    /// <returns>The Dockerfile's text, with any missing entry point steps appended.</returns>
     public static string Complete(string text, Findings findings)
     {
         var dockerfile = new Dockerfile(text);
@@ -57,7 +59,7 @@ internal static class StartCommand
         return [];
     }
 
-    // An ENTRYPOINT takes a CMD only if it is written as a JSON array, and it drops the CMD of earlier stages.
+    // CMD is passed to an ENTRYPOINT only if the ENTRYPOINT is a JSON array. An ENTRYPOINT also resets any CMD from earlier stages.
     private static Instruction? CommandOf(Instruction entry, Dockerfile dockerfile)
     {
         if (!entry.Arguments.StartsWith('[')) return null;
@@ -76,7 +78,7 @@ internal static class StartCommand
         findings.Refuse(
             File,
             step.Line,
-            $"Quorum's entry point gets another command than {Server}, so {Without}",
+            $"Quorum's entry point is given a command other than {Server}, so {Without}",
             $"""write {EntryStep} and CMD ["{Server}"]""");
     }
 

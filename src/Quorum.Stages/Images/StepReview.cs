@@ -4,9 +4,7 @@ using Quorum.Input.Text;
 
 namespace Quorum.Images;
 
-/// <summary>
-/// Checks the settings and secrets that a Dockerfile's own steps put into the image. No finding quotes a secret.
-/// </summary>
+/// <summary>Checks the settings and secrets that a Dockerfile's steps put into the image. Messages never include secret values.</summary>
 internal static partial class StepReview
 {
     private const string File = BuildContext.DockerfileName;
@@ -42,19 +40,19 @@ internal static partial class StepReview
 
     private static void CheckSettingsEdit(Instruction step, Findings findings)
     {
-        // A file that comes from the build context is checked with the config folder.
+        // Files that are copied from the build context are checked by ConfigFolder instead.
         if (step.Sources.Any()) return;
 
         var writesFiles = step.Is("RUN") || step.Is("COPY") || step.Is("ADD");
         if (!writesFiles || !NamesSettings().IsMatch(step.Text)) return;
 
-        const string problem = "what this step does to elasticsearch.yml is not checked";
+        const string problem = "Quorum cannot check this step's changes to elasticsearch.yml";
         findings.Warn(File, step.Line, problem, $"put the settings in {SettingsFile.Path}");
     }
 
     private static void CheckVariable(Setting variable, PlannedNodes nodes, Findings findings)
     {
-        // Elastic's entry point passes over an empty variable.
+        // Elastic's entry point ignores empty variables.
         var name = SettingOf(variable.Name);
         if (name is null || variable.Values is [""]) return;
 
@@ -65,14 +63,14 @@ internal static partial class StepReview
         if (objection is { Treatment: Treatment.Refused })
             findings.Refuse(File, variable.Line, $"ENV {variable.Name} {objection.What}", objection.Remedy);
 
-        // Quorum writes its security settings into elasticsearch.yml, and a variable wins over that file.
+        // Quorum writes its security settings into elasticsearch.yml, and an environment variable would override them.
         var replacesSecurity = objection is { Treatment: Treatment.Ignored }
             && name.StartsWith("xpack.security.", StringComparison.Ordinal)
             && !name.EndsWith(".verification_mode", StringComparison.Ordinal)
             && variable.Values is not ["true"];
         if (!replacesSecurity) return;
 
-        var problem = $"ENV {variable.Name} replaces the TLS and logins that Quorum sets up, and would lock Quorum out";
+        var problem = $"ENV {variable.Name} overrides the TLS and login settings that Quorum sets up, and would lock Quorum out";
         findings.Refuse(File, variable.Line, problem, objection!.Remedy);
     }
 

@@ -5,8 +5,9 @@ using Quorum.Input.Text;
 namespace Quorum.Images.Kibana;
 
 /// <summary>
-/// Finds the settings with which nobody could log in. Quorum reaches Kibana by plain HTTP, and its logins have
-/// passwords. A team that has put its own HTTPS in front says so in a comment, because no setting proves it.
+/// Finds Kibana settings that would prevent users from logging in. Quorum connects to Kibana over plain HTTP, and its users log in with
+/// passwords. A team with its own HTTPS load balancer declares that in a <c>kibana.yml</c> comment, because Quorum cannot detect it from
+/// the settings.
 /// </summary>
 internal sealed class KibanaLogin(IReadOnlyList<SettingInForce> settings, TextFile file, Findings findings)
 {
@@ -15,23 +16,23 @@ internal sealed class KibanaLogin(IReadOnlyList<SettingInForce> settings, TextFi
     private const string Enabled = "xpack.security.enabled", Providers = "xpack.security.authc.providers";
     private const string PublicUrl = "server.publicBaseUrl";
 
-    /// <summary>The settings that are also looked for in variables.</summary>
+    /// <summary>The login settings that are also checked when they are set as environment variables.</summary>
     public static readonly string[] Names = [SecureCookies, SameSite, Enabled, PublicUrl];
 
     public void Check()
     {
         var secureCookies = Find(SecureCookies);
         if (secureCookies is { IsOn: true })
-            RefuseWithoutHttps(secureCookies, "leaves no login form over Quorum's plain HTTP", "delete it");
+            RefuseWithoutHttps(secureCookies, "disables the login form over plain HTTP, which Quorum uses", "delete it");
         else if (Find(SameSite) is { Value: "None" } sameSite)
             Refuse(sameSite, $"is None, which browsers accept only with {SecureCookies}", "delete it");
 
         if (Find(Enabled) is { IsOff: true } enabled)
-            Refuse(enabled, "takes away the login page, which people and the health check need", "delete it");
+            Refuse(enabled, "removes the login page, which users and the health check need", "delete it");
 
         var url = Find(PublicUrl);
         if (Uri.TryCreate(url?.Value, UriKind.Absolute, out var address) && address.AbsolutePath != "/")
-            Refuse(url!, "has a path, but Kibana's pages are at /, so it does not start", "delete the path");
+            Refuse(url!, "has a path, which prevents Kibana from starting because its pages are served at /", "delete the path");
 
         CheckProviders();
     }
@@ -45,15 +46,15 @@ internal sealed class KibanaLogin(IReadOnlyList<SettingInForce> settings, TextFi
         if (types.Contains("basic") || types.Contains("token")) return;
 
         var whole = given[0] with { Name = Providers };
-        const string problem = "has no provider for passwords, so Quorum's logins get no login form";
-        Remedy remedy = $"add an enabled one, such as {Providers}.basic.passwords.order: 100";
+        const string problem = "has no provider for passwords, so the users that Quorum creates get no login form";
+        Remedy remedy = $"add an enabled password provider, such as {Providers}.basic.passwords.order: 100";
         if (types.Contains("anonymous")) findings.Warn(whole.File, whole.Line, $"{Providers} {problem}", remedy);
         else RefuseWithoutHttps(whole, problem, remedy);
     }
 
     private static List<string> EnabledTypes(List<SettingInForce> given)
     {
-        // The older form is a list of types.
+        // In the older syntax, the setting is a list of provider types.
         if (given is [{ Name: Providers } list]) return [.. list.Value.Split(',')];
 
         var types =
@@ -68,12 +69,12 @@ internal sealed class KibanaLogin(IReadOnlyList<SettingInForce> settings, TextFi
     {
         if (file.Text.Contains(HttpsMark, StringComparison.OrdinalIgnoreCase))
         {
-            Remedy useOwnAddress = $"log in at your own address; {Advice.To("Kibana")} is of no use with it";
+            Remedy useOwnAddress = $"log in at your own address; with this setting, you cannot log in through {Advice.To("Kibana")}";
             findings.Warn(setting.File, setting.Line, $"{setting.Name} {what}", useOwnAddress);
             return;
         }
 
-        Remedy orSaySo = $"if people come through your own HTTPS load balancer, add to {file.Path}: {HttpsMark}";
+        Remedy orSaySo = $"if users connect through your own HTTPS load balancer, add to {file.Path}: {HttpsMark}";
         Refuse(setting, what, $"{remedy}; or {orSaySo}");
     }
 

@@ -4,8 +4,8 @@ namespace Quorum.Images.Kibana;
 
 internal static class KibanaOutcome
 {
-    /// <summary>Adds to a stage's outcome what the stage did for Kibana.</summary>
-    /// <param name="kibana">Null when the cluster has none.</param>
+    /// <summary>Merges a stage's outcome for Kibana into its main outcome.</summary>
+    /// <param name="kibana">Null if the cluster has no Kibana.</param>
     public static StageOutcome WithKibana(this StageOutcome outcome, StageOutcome? kibana)
     {
         if (kibana is null) return outcome;

@@ -7,13 +7,13 @@ using Quorum.Input.Text;
 
 namespace Quorum.Images.Kibana;
 
-/// <summary>Says what is wrong with the settings of <c>kibana.yml</c>, and with those that ENV steps give.</summary>
-/// <param name="variables">What the Dockerfile's ENV steps set.</param>
+/// <summary>Validates the Kibana settings in <c>kibana.yml</c> and in the Dockerfile's ENV steps.</summary>
+/// <param name="variables">The variables set by the Dockerfile's ENV steps.</param>
 internal sealed partial class KibanaSettings(int major, InfraConfig infra, IReadOnlyList<Setting> variables, Findings findings)
 {
     private const string Port = "Quorum's tunnel and health check expect plain HTTP on port 5601 of the task's address";
     private const string Root = "Quorum's tunnel and health check expect Kibana's pages at /, not below a path";
-    private const string Nodes = "Quorum connects Kibana to this cluster's nodes, with a service token and their CAs";
+    private const string Nodes = "Quorum connects Kibana to this cluster's nodes, using a service token and the nodes' CA certificates";
 
     /// <summary>The settings that a team cannot choose, each with the reason.</summary>
     private static readonly Dictionary<string, string> Quorums = new()
@@ -34,7 +34,7 @@ internal sealed partial class KibanaSettings(int major, InfraConfig infra, IRead
     public static string? WhyQuorums(string setting) =>
         Quorums.FirstOrDefault(each => $"{setting}.".StartsWith($"{each.Key}.", StringComparison.Ordinal)).Value;
 
-    /// <param name="options">Options of Node.js, or a comment.</param>
+    /// <param name="options">A line of Node.js options. Comments in it are ignored.</param>
     public void CheckHeap(string file, int line, string options)
     {
         var heap = HeapOption().Match(options);
@@ -64,7 +64,7 @@ internal sealed partial class KibanaSettings(int major, InfraConfig infra, IRead
             CheckHeap(BuildContext.DockerfileName, options.Line, options.Values[0]);
     }
 
-    // Elastic's start script reads a setting from a variable with its name in capitals, and underscores for dots.
+    // Elastic's start script also reads settings from environment variables: SERVER_PORT sets server.port, for example.
     private static string? SettingOf(string variable)
     {
         var names = Quorums.Keys.Concat(KibanaLogin.Names).Concat(RemovedSettings.Names);
@@ -86,7 +86,7 @@ internal sealed partial class KibanaSettings(int major, InfraConfig infra, IRead
         {
             SettingsReview.CheckPasted(file, setting, value, findings);
 
-            // Kibana leaves a name with a dot as it is, for an agent of Fleet to fill in.
+            // Kibana does not expand a variable whose name contains a dot. Such variables are expanded by Fleet agents.
             var needed = SettingsFile.Placeholder().Matches(value)
                 .Select(found => found.Groups[1].Value)
                 .Where(name => !name.Contains('.'));
@@ -107,7 +107,7 @@ internal sealed partial class KibanaSettings(int major, InfraConfig infra, IRead
         var removal = RemovedSettings.Of(setting.Name);
         if (removal is null) return;
 
-        var problem = $"{setting.Name} was removed in Kibana {removal.Major}, which does not start with it";
+        var problem = $"{setting.Name} was removed in Kibana {removal.Major}, and prevents that version from starting";
         if (major >= removal.Major) findings.Refuse(setting.File, setting.Line, problem, removal.Instead);
         else findings.Warn(setting.File, setting.Line, problem, $"before that upgrade, {removal.Instead}");
     }
@@ -118,7 +118,7 @@ internal sealed partial class KibanaSettings(int major, InfraConfig infra, IRead
         if (!long.TryParse(setting.Value, CultureInfo.InvariantCulture, out var milliseconds)) return;
         if (milliseconds <= infra.KibanaTimeout * 1000L) return;
 
-        var problem = $"the load balancer ends a request after {infra.KibanaTimeout} s, before this time is up";
+        var problem = $"the load balancer closes a request after {infra.KibanaTimeout} s, before elasticsearch.requestTimeout expires";
         findings.Warn(setting.File, setting.Line, problem, $"raise kibanaTimeout: {Advice.Docs("slow-dashboards")}");
     }
 

@@ -8,8 +8,8 @@ using Quorum.Settings;
 namespace Quorum.Images.Kibana;
 
 /// <summary>
-/// Reads <c>images/kibana</c> with the parts that read Elasticsearch's folder. Every file is optional, and each one
-/// that is there is used or refused.
+/// Reads and validates <c>images/kibana</c>, reusing the code for Elasticsearch's image folder. Every file is optional. A file that is
+/// present is either used or reported as an error.
 /// </summary>
 internal static class KibanaSource
 {
@@ -22,9 +22,8 @@ internal static class KibanaSource
     private static readonly ImageKind Kind = ImageKind.Kibana;
 
     /// <param name="settings">The settings for Kibana's image.</param>
-    /// <exception cref="StageException">
-    /// Kibana would not start, nobody could log in, a file would be ignored, or it holds a secret.
-    /// </exception>
+    /// <exception cref="StageException">Kibana would not start, nobody could log in, a file would be ignored, or a file contains a
+    /// secret.</exception>
     public static ImageSource Read(QuorumSettings settings)
     {
         var findings = new Findings("images/kibana");
@@ -56,14 +55,14 @@ internal static class KibanaSource
         return new(context.WithDockerfile(text), findings.Warnings, []);
     }
 
-    /// <returns>The settings file. It is empty when there is none, or when it is refused.</returns>
+    /// <returns>The settings file. Its text is empty if the file is missing or invalid.</returns>
     private static TextFile ReadSettings(string folder, Findings findings)
     {
         var found = Array.FindAll([File, InConfig], path => System.IO.File.Exists(Path.Combine(folder, path)));
         if (found is []) return new(File, "");
 
         if (found.Length > 1)
-            findings.Refuse(InConfig, null, $"{File} is there twice", "keep all settings in one of the two");
+            findings.Refuse(InConfig, null, $"{File} exists both here and in images/kibana", "keep all settings in one of the two files");
 
         // One byte past the limit is enough to refuse the file.
         var content = new FileContent(() => System.IO.File.OpenRead(Path.Combine(folder, found[0])));
@@ -74,7 +73,7 @@ internal static class KibanaSource
     {
         var entries = context.Entries.ToDictionary(entry => entry.Path);
         if (entries.ContainsKey(Script))
-            findings.Refuse(Script, null, "Quorum uses its own entry point of this name", "delete it");
+            findings.Refuse(Script, null, "this file name is reserved for Quorum's own entry point", "delete it");
 
         foreach (var path in (string[])[File, file.Path])
             entries[path] = new(path, ContextKind.File, executable: false, "", Encoding.UTF8.GetBytes(file.Text));
@@ -100,19 +99,19 @@ internal static class KibanaSource
         return hasConfigFiles ? $"{ownText}\n{Kind.CopyConfig}\n{last}" : $"{ownText}\n{last}";
     }
 
-    /// <summary>Refuses the team's steps that Quorum's last steps would undo.</summary>
+    /// <summary>Rejects any of the team's Dockerfile steps that would be overridden by the steps that Quorum appends.</summary>
     private static void CheckSteps(Dockerfile dockerfile, Findings findings)
     {
         foreach (var step in dockerfile.Final)
         {
             if (step.Is("ENTRYPOINT") || step.Is("CMD"))
             {
-                const string problem = "Quorum starts Kibana with its own entry point, so this step would be lost";
+                const string problem = "Quorum starts Kibana with its own entry point, so this step would have no effect";
                 findings.Refuse(DockerfileName, step.Line, problem, $"delete it, and put settings in {File}");
             }
             else if (WritesSettings(step))
             {
-                const string problem = $"Quorum copies {File} last, so what this step writes there would be lost";
+                const string problem = $"Quorum copies {File} last, which would overwrite this step's changes to that file";
                 findings.Refuse(DockerfileName, step.Line, problem, $"put the settings in images/kibana/{File}");
             }
         }
@@ -133,7 +132,7 @@ internal static class KibanaSource
 
         if (names.Any(LooksLikeSettings))
         {
-            findings.Refuse(entry.Path, null, "Kibana does not take settings from this file", $"move them to {File}");
+            findings.Refuse(entry.Path, null, "Kibana does not read settings from this file", $"move the settings to {File}");
             return;
         }
 
@@ -144,7 +143,7 @@ internal static class KibanaSource
         foreach (var (line, text) in options?.Lines ?? []) review.CheckHeap(entry.Path, line, text);
     }
 
-    // The entry point writes quorum.yml.
+    // A team's config/quorum.yml is included here, because Quorum's entry point would overwrite it.
     private static bool LooksLikeSettings(string name) =>
         name == "config/quorum.yml"
         || (name.StartsWith("config/kibana.", StringComparison.Ordinal)

@@ -1,8 +1,8 @@
 namespace Quorum.Images.Kibana;
 
 /// <summary>
-/// Knows settings that a major version of Kibana has removed, from its lists of breaking changes. In an upgrade the
-/// old task stops first, so one of these would leave the team without Kibana.
+/// Lists the settings that major versions of Kibana removed, according to its breaking changes. An upgrade stops the old task first, so a
+/// removed setting that stops the new task from starting would leave the team without Kibana.
 /// </summary>
 internal static class RemovedSettings
 {
@@ -22,7 +22,7 @@ internal static class RemovedSettings
         new(8, "write uiSettings.overrides.defaultRoute instead", "kibana.defaultAppId"),
         new(8, "write server.xsrf.allowlist instead", "server.xsrf.whitelist"),
         new(8, "write csp.script_src, csp.style_src and the like instead", "csp.rules"),
-        new(8, "write it below ops.cGroupOverrides", "cpu.cgroup.path.override cpuacct.cgroup.path.override"),
+        new(8, "move the setting under ops.cGroupOverrides", "cpu.cgroup.path.override cpuacct.cgroup.path.override"),
         new(8, "delete it", "console.proxyFilter console.proxyConfig map.regionmap"),
         new(9, "write xpack.actions.allowedHosts instead", "xpack.actions.whitelistedHosts"),
         new(
@@ -30,7 +30,7 @@ internal static class RemovedSettings
             "write ssl.verificationMode or ssl.proxyVerificationMode instead",
             "xpack.actions.rejectUnauthorized xpack.actions.proxyRejectUnauthorizedCertificates "
                 + "xpack.actions.customHostSettings.ssl.rejectUnauthorized"),
-        new(9, "write it below xpack.alerting", "xpack.alerts.healthCheck xpack.alerts.invalidateApiKeysTask"),
+        new(9, "move the setting under xpack.alerting", "xpack.alerts.healthCheck xpack.alerts.invalidateApiKeysTask"),
         new(9, "write xpack.alerting.rules.run.timeout instead", "xpack.alerting.defaultRuleTaskTimeout"),
     ];
 
@@ -46,6 +46,6 @@ internal static class RemovedSettings
         bool Covers(string name) => path.StartsWith($"{name}.", StringComparison.Ordinal);
     }
 
-    /// <param name="Names">Each name stands for the settings below it too.</param>
+    /// <param name="Names">The setting names, separated by spaces. Each name also covers the settings nested under it.</param>
     internal sealed record Removal(int Major, string Instead, string Names);
 }

@@ -15,7 +15,7 @@ public sealed record PushResult(string? Digest, int Pushed, int Present, int Att
     /// <summary>Podman says nothing about layers.</summary>
     private string What => Pushed + Present == 0
         ? "the image"
-        : $"{Words.Count(Pushed, "layer")}, {Present} {(Present == 1 ? "was" : "were")} there";
+        : $"{Words.Count(Pushed, "layer")}, {Present} {(Present == 1 ? "was" : "were")} already in ECR";
 
     public string Describe() => $"pushed {What}{(Attempts > 1 ? $", in {Attempts} attempts" : "")}";
 }
@@ -46,8 +46,10 @@ public sealed class ImagePusher(DockerEngine engine, RegistryLogin login, IClock
             "refuses the login",
             "Check that DeployAccount and DeployRegion match the credentials, and that this machine's clock is right."),
         ("no such image|image not known|does not exist locally",
-            $"The engine no longer has the image: {Advice.To("BuildImage PushToEcr")}"),
-        ("registry cannot write", "The disk below .nuke/temp/local is full or read-only: free space there, then run PushToEcr again."),
+            $"The Docker engine no longer has the image: {Advice.To("BuildImage PushToEcr")}"),
+        (
+            "registry cannot write",
+            "The disk that holds .nuke/temp/local is full or read-only: free space there, then run PushToEcr again."),
         ("no space left on device", "The disk is full: docker system df, then docker system prune."),
         ("name unknown|repository.*not exist", "The repository was deleted meanwhile: run PushToEcr again."),
         (
@@ -79,7 +81,7 @@ public sealed class ImagePusher(DockerEngine engine, RegistryLogin login, IClock
                 OnRetry = retry =>
                 {
                     var next = $"attempt {attempts + 1} in {retry.RetryDelay.TotalSeconds:0.0} s: {retry.Outcome.Exception?.Message}";
-                    progress.Report(new("push", "again", Detail: next));
+                    progress.Report(new("push", "retrying", Detail: next));
                     return default;
                 },
             })
@@ -94,7 +96,7 @@ public sealed class ImagePusher(DockerEngine engine, RegistryLogin login, IClock
         {
             var said = (error as DockerApiException)?.ResponseBody ?? error.Message;
             throw new StageException(
-                $"The push of {repository}:{tag} failed{(attempts > 1 ? $" {attempts} times, the last time" : "")}: {said.Trim()}",
+                $"The push of {repository}:{tag} failed{(attempts > 1 ? $" {attempts} times, the last time with" : "")}: {said.Trim()}",
                 EngineMessages.WayOut(said, Known, "Run PushToEcr again: only the missing layers are sent."),
                 error);
         }
@@ -118,7 +120,7 @@ public sealed class ImagePusher(DockerEngine engine, RegistryLogin login, IClock
         if (messages.Error is null && failure is null && messages.Digest is not null)
             return new(messages.Digest, messages.Pushed, messages.Present, attempt);
 
-        var said = messages.Error ?? (failure as DockerApiException)?.ResponseBody ?? failure?.Message ?? "it ended without a digest";
+        var said = messages.Error ?? (failure as DockerApiException)?.ResponseBody ?? failure?.Message ?? "Docker reported no digest";
         if (Says(TagTaken) || (Says(ManifestRefused) && await IsThereAsync())) return new(null, messages.Pushed, messages.Present, attempt);
         // Without a message it was the connection to the engine that broke.
         var passes = messages.Error is null && failure is not DockerApiException { StatusCode: < HttpStatusCode.InternalServerError };

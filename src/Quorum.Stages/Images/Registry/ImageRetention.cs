@@ -31,8 +31,9 @@ public sealed class ImageRetention(IAmazonECR ecr, string repository)
         var kept = (await KeptAsync(cancellation)).Count;
         if (kept >= LifecyclePolicy.MaxKept)
             throw new StageException(
-                $"{repository} already keeps {kept} deployed images; with more the lifecycle policy could delete one that runs.",
-                $"Remove the tags of images no slot runs: aws ecr batch-delete-image --repository-name {repository} --image-ids "
+                $"Repository {repository} already keeps {kept} deployed images. With more, its lifecycle policy could delete an image "
+                    + "that is in use.",
+                $"Remove the tags of images that no slot uses: aws ecr batch-delete-image --repository-name {repository} --image-ids "
                     + $"imageTag={LifecyclePolicy.KeepPrefix}…");
         var wanted = new BatchGetImageRequest
         {

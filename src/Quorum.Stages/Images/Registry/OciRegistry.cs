@@ -155,7 +155,7 @@ public sealed class OciRegistry(string repository, RegistryLogin login) : IDispo
         if (answer.IsSuccessStatusCode) return;
         var said = await answer.Content.ReadAsStringAsync(cancellation);
         throw new StageException(
-            $"The registry did not {what} in {repository}: {(int)answer.StatusCode} {said.Trim()}",
+            $"The request to {what} in repository {repository} failed: {(int)answer.StatusCode} {said.Trim()}",
             "Run PushToEcr again. If it fails again, check the repository's permissions.");
     }
 }

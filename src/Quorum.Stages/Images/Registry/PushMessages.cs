@@ -38,7 +38,7 @@ public sealed class PushMessages(IProgress<StageProgress> progress, IClock clock
         if (state is null || value.ID is not { Length: > 0 } id) return;
         _layers[id] = (state, Math.Max(_layers.GetValueOrDefault(id).Bytes, value.Progress?.Current ?? 0));
         var sent = _layers.Values.Sum(layer => layer.Bytes) / BytesPerMiB;
-        var rate = state == "pushing" ? $"{sent / Math.Max((clock.Now - _started).TotalSeconds, 1):0.0} MiB/s in all" : null;
+        var rate = state == "pushing" ? $"{sent / Math.Max((clock.Now - _started).TotalSeconds, 1):0.0} MiB/s in total" : null;
         progress.Report(new($"layer {id}", state, state is "pushed" or "present" ? 1 : Fraction(value), rate));
     }
 }

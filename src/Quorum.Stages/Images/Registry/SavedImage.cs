@@ -8,9 +8,8 @@ using Quorum.Registry;
 namespace Quorum.Images.Registry;
 
 /// <summary>
-/// Pushes an image for an engine that cannot reach the embedded registry, because its 127.0.0.1 is not ours: Docker
-/// Desktop, colima or rootless Docker. The image is read over the engine's socket, as <c>docker save</c> does, and
-/// uploaded from this process.
+/// Pushes an image when the Docker engine cannot reach the embedded registry on this machine's 127.0.0.1, as with Docker Desktop, colima or
+/// rootless Docker. The image is exported over the engine's socket, as <c>docker save</c> does, and uploaded from this process.
 /// </summary>
 internal static class SavedImage
 {
@@ -20,8 +19,8 @@ internal static class SavedImage
     private static readonly TimeSpan LayerLimit = TimeSpan.FromMinutes(10);
 
     /// <summary>
-    /// Returns true when the engine may be unable to reach the registry. A doubt counts as true, because this upload
-    /// works with every engine. Otherwise the engine's own push is preferred, because pushes to AWS use that one.
+    /// Returns true unless the Docker engine can certainly reach the registry. Uploading from this process works with every engine, but the
+    /// engine's own push is preferred, because deployments to AWS use it.
     /// </summary>
     /// <param name="repository">The repository's address, without a scheme.</param>
     public static async Task<bool> IsNeededAsync(DockerEngine engine, string repository, CancellationToken cancellation)
@@ -32,7 +31,7 @@ internal static class SavedImage
         var endpoint = engine.Client.Options.Endpoint;
         if (endpoint is not { Scheme: "unix" } || !ListensInOurNetwork(endpoint.LocalPath)) return true;
 
-        // The host name tells a local engine from a program that only forwards to an engine.
+        // If the engine reports a different host name, the local socket only forwards to an engine that runs elsewhere.
         var system = await engine.Client.System.GetSystemInfoAsync(cancellation);
         return system.Name != Dns.GetHostName();
     }
@@ -78,7 +77,7 @@ internal static class SavedImage
         }
     }
 
-    // The kernel's table lists only the sockets in our own network namespace.
+    // /proc/net/unix lists only the sockets in this process's network namespace.
     private static bool ListensInOurNetwork(string socket)
     {
         if (!File.Exists(SocketTable)) return false;
@@ -98,7 +97,7 @@ internal static class SavedImage
         await using var reader = new TarReader(archive, leaveOpen: true);
         while (await reader.GetNextEntryAsync(copyData: false, cancellation) is { } entry)
         {
-            // Older engines link a layer that occurs twice.
+            // Older Docker engines store a duplicate layer as a symbolic link.
             if (entry.EntryType == TarEntryType.SymbolicLink) links[entry.Name] = entry.LinkName.TrimStart('.', '/');
             if (entry.DataStream is null) continue;
 

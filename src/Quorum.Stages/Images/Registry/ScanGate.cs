@@ -31,7 +31,7 @@ public sealed record ScanException(string Name, DateOnly Until, string Reason)
         {
             throw new StageException(
                 $"{file} cannot be used: {error.Message}",
-                """It is a list of {"name": "CVE-…", "until": "yyyy-MM-dd", "reason": "…"}.""",
+                """Write the file as a list of {"name": "CVE-…", "until": "yyyy-MM-dd", "reason": "…"}.""",
                 error);
         }
     }
@@ -80,7 +80,7 @@ public sealed class ScanGate(IAmazonECR ecr, IClock clock, IReadOnlyList<ScanExc
         }
         throw new StageException(
             $"The scan of {repository}@{digest} is still {status.Value} after {Limit.TotalMinutes:0} minutes.",
-            "Run PushToEcr again: the image is pushed, it only waits for the scan.");
+            "Run PushToEcr again: the image is already pushed, so the command only waits for the scan.");
     }
 
     internal static ScanGate For(StageContext context, QuorumSettings settings) =>
@@ -113,11 +113,11 @@ public sealed class ScanGate(IAmazonECR ecr, IClock clock, IReadOnlyList<ScanExc
         {
             var shown = blocking.Take(ShownFindings).Select(finding =>
                 $"  {finding.Severity} {finding.Name}"
-                    + string.Concat(ends[finding.Name].Select(end => $" (its exception ended on {end:yyyy-MM-dd})")));
+                    + string.Concat(ends[finding.Name].Select(end => $" (its exception expired on {end:yyyy-MM-dd})")));
             throw new StageException(
-                string.Join(Environment.NewLine, [$"{blocking.Count} scan findings of {repository} block:", .. shown]),
-                $"Take a base image without them ({Advice.To("PinBaseImage")}), or except them by name, with an end date and a reason, in "
-                    + $"images/{Product}/{ScanException.FileName}.");
+                string.Join(Environment.NewLine, [$"{blocking.Count} scan findings of {repository} block the deployment:", .. shown]),
+                $"Use a base image without these findings ({Advice.To("PinBaseImage")}), or add an exception for each finding, "
+                    + $"with an expiry date and a reason, in images/{Product}/{ScanException.FileName}.");
         }
 
         if (findings.Count == 0) return "scanned, no findings";

@@ -2,12 +2,11 @@ using Quorum.Foundation;
 
 namespace Quorum.Settings;
 
-/// <summary>What a run was asked to do, and with which values.</summary>
-/// <param name="Values">
-/// The values that count. A parameter has one value, except that pairs come from every source, the strongest first.
-/// </param>
-/// <param name="OtherVariables">The environment without the variables that are named like a parameter.</param>
-/// <param name="Problems">Nothing may run unless this is empty.</param>
+/// <summary>The targets and parameter values of a run.</summary>
+/// <param name="Values">The effective values. Most parameters have one value. A parameter of key-value pairs has a value from each source,
+/// with the highest precedence first.</param>
+/// <param name="OtherVariables">The environment variables whose names do not match a parameter.</param>
+/// <param name="Problems">The errors in the input. No target may run if there are any.</param>
 public sealed record BuildInput(
     string Root,
     IReadOnlyList<GivenValue> Values,
@@ -17,7 +16,7 @@ public sealed record BuildInput(
     /// <summary>The targets to run. An empty list means the default target.</summary>
     public IReadOnlyList<string> Targets => Items(BuildShape.Target);
 
-    /// <summary>The command line has <c>--help all</c>.</summary>
+    /// <summary>Whether the command line contains <c>--help all</c>.</summary>
     public bool WantsAllHelp { get; init; }
 
     /// <summary>Reads the same command line and variables again, with other parameter files.</summary>
@@ -27,14 +26,14 @@ public sealed record BuildInput(
 
     public IEnumerable<GivenValue> Of(string name) => Values.Where(value => value.Parameter.Name == name);
 
-    /// <returns>Null when it is not set.</returns>
+    /// <returns>The parameter's value, or null if the parameter is not set.</returns>
     public string? Text(string name) => Of(name).FirstOrDefault()?.Text;
 
     public IReadOnlyList<string> Items(string name) => Of(name).FirstOrDefault()?.Items ?? [];
 
     public bool IsOn(string name) => Text(name) == "true";
 
-    /// <summary>Takes the problems that a later check found, and adds where each value was given.</summary>
+    /// <summary>Adds the location of the invalid value to each problem that a later check found.</summary>
     public InputException Located(InputException refusal) =>
         new([.. refusal.Problems.Select(problem => problem with { Place = problem.Place ?? PlaceOf(problem) })]);
 
@@ -42,7 +41,7 @@ public sealed record BuildInput(
     {
         return Of(problem.Parameter).FirstOrDefault(IsCause)?.Place;
 
-        // Several sources can give pairs, so the key tells which source is meant.
+        // Key-value pairs can come from several sources, so find the source that contains the problem's key.
         bool IsCause(GivenValue value)
         {
             if (value.Parameter.Kind != ParameterKind.Pairs) return true;
