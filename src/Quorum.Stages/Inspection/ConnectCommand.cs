@@ -8,15 +8,15 @@ using Quorum.Secrets;
 
 namespace Quorum.Inspection;
 
-/// <summary>Opens a port on 127.0.0.1 that leads to the private cluster, until Ctrl+C.</summary>
-/// <param name="ConnectAs">The application or person to act as. Null means the user who only looks.</param>
+/// <summary>Forwards a port on 127.0.0.1 to the private cluster until the user presses Ctrl+C.</summary>
+/// <param name="ConnectAs">The application or person to log in as, or null for the read-only user.</param>
 internal sealed record ConnectCommand(string? ConnectPort, string? ConnectAs) : Command
 {
     public override Effect Effect => Effect.Reads;
 
     public override bool RunsUntilInterrupted => true;
 
-    /// <summary>A first request that this user may send.</summary>
+    /// <summary>An example request that the selected user has permission to send.</summary>
     private string FirstRequest => ConnectAs is null ? "_cluster/health?pretty" : "_search?pretty";
 
     public override void Check() => ConnectOptions.ReadPort(ConnectPort, ConnectAs);
@@ -39,13 +39,13 @@ internal sealed record ConnectCommand(string? ConnectPort, string? ConnectAs) : 
 
         var address = await cluster.Site.EndpointAsync(run.Cancellation) ?? nodes[0];
         address = await EmbeddedNetwork.PublishAsync(run.Settings, address, run.Cancellation);
-        return StageOutcome.Unchanged(Name, $"the cluster is reached directly, at {address}")
+        return StageOutcome.Unchanged(Name, $"the cluster can be reached directly, at {address}")
             .Advising(Advice.ListNodes)
             .Advising($"to write and search documents: {Advice.FirstApplication}");
     }
 
     public override Task<StageOutcome> PreviewAsync(CommandRun run) =>
-        throw new StageException("Connect has no dry run; nothing was changed.", "without --dry-run it opens the port");
+        throw new StageException("Connect has no dry run; nothing was changed.", "omit --dry-run to open the port");
 
     private async Task<StageOutcome> ThroughProxyAsync(
         CommandRun run, ProvisionedCluster cluster, IReadOnlyList<Uri> nodes, ClusterLogin? login, int port)
@@ -56,7 +56,7 @@ internal sealed record ConnectCommand(string? ConnectPort, string? ConnectAs) : 
         var user = login?.User ?? "nobody (the cluster has no security)";
         run.Output.Say($"Connected {way} as {user}. In another terminal:");
         run.Output.Say($"  curl -K {proxy.OptionsFile} '{proxy.Address}{FirstRequest}'");
-        run.Output.Say("Ctrl+C ends it.");
+        run.Output.Say("Press Ctrl+C to disconnect.");
         await proxy.RunAsync(run.Cancellation);
 
         var summary = $"closed after {proxy.Passed} requests";
@@ -76,7 +76,7 @@ internal sealed record ConnectCommand(string? ConnectPort, string? ConnectAs) : 
         using var forwarded = new ForwardedPort(
             port, cancelled => tunnels.ConnectAsync(node.Host, cancelled), run.Output.Say);
 
-        // The tunnel has the port, so the proxy takes any other one.
+        // The tunnel occupies the requested port, so the proxy uses another free port.
         var reach = cluster.Connections.Reach(login);
         using var proxy = await CurlProxy.StartAsync(run, reach, nodes, LocalProxy.FreePort(port));
 
@@ -84,10 +84,10 @@ internal sealed record ConnectCommand(string? ConnectPort, string? ConnectAs) : 
         run.Output.Say($"  {curl}");
         run.Output.Say("or, with Quorum logging in for you:");
         run.Output.Say($"  curl -K {proxy.OptionsFile} '{CurlProxy.UsualAddress}/{FirstRequest}'");
-        run.Output.Say("Ctrl+C ends it.");
+        run.Output.Say("Press Ctrl+C to disconnect.");
         await Task.WhenAll(forwarded.RunAsync(run.Cancellation), proxy.RunAsync(run.Cancellation));
 
-        return StageOutcome.Unchanged(Name, "the session is ended", ("Port", $"{port}"), ("By", SessionPlugin.Name));
+        return StageOutcome.Unchanged(Name, "the session is closed", ("Port", $"{port}"), ("By", SessionPlugin.Name));
     }
 
     /// <returns>The file's path from the repository's root.</returns>

@@ -9,7 +9,9 @@ namespace Quorum.Inspection;
 /// <summary>Reads the options that Connect and Kibana share.</summary>
 internal static class ConnectOptions
 {
-    /// <summary>Returns the port to open. Without a given one, that is the usual port, or any free one.</summary>
+    /// <summary>
+    /// Returns the port to open. If no port is specified, returns the default port, or a free port if the default is in use.
+    /// </summary>
     /// <exception cref="InputException">The port or the account's name is wrong.</exception>
     public static int ReadPort(string? port, string? account, int usual = TaskDefinitionSpec.HttpPort)
     {

@@ -7,13 +7,11 @@ using Quorum.Secrets;
 
 namespace Quorum.Inspection;
 
-/// <summary>
-/// Sends a person's own request: the same on every way of access, and without a password in the shell.
-/// </summary>
+/// <summary>Sends a user's request to the cluster. It works with every access method, and keeps passwords out of the shell.</summary>
 internal sealed class CurlClient(ProvisionedCluster cluster)
 {
-    /// <returns>The answer's body.</returns>
-    /// <exception cref="StageException">The cluster refused, or no node answers.</exception>
+    /// <returns>The response body.</returns>
+    /// <exception cref="StageException">The cluster rejected the request, or no node responds.</exception>
     public async Task<string> ReadAsync(CurlRequest request, ClusterLogin? login, CancellationToken cancellation)
     {
         var answer = await SendAsync(request, login, cancellation);
@@ -22,11 +20,11 @@ internal sealed class CurlClient(ProvisionedCluster cluster)
         var refusal = answer.Error();
         throw new StageException(
             refusal.Message,
-            $"{Advice.ListNodes} is one that works; without --curl-as, the user is read-only",
+            $"{Advice.ListNodes} is an example of a valid request; without --curl-as, the user is read-only",
             refusal);
     }
 
-    /// <param name="user"><c>elastic</c>, an application or a reader; null for the user who only looks.</param>
+    /// <param name="user"><c>elastic</c>, or the name of an application or a reader. Null selects Quorum's read-only user.</param>
     /// <returns>Null when the cluster has no security.</returns>
     public Task<ClusterLogin?> LoginAsync(string? user, CancellationToken cancellation) => user switch
     {
@@ -36,7 +34,7 @@ internal sealed class CurlClient(ProvisionedCluster cluster)
     };
 
     /// <summary>
-    /// Tries the nodes in turn. A write goes to the next node only if it cannot have been carried out.
+    /// Sends the request, trying each node in turn. A write is retried on the next node only if it was certainly not executed.
     /// </summary>
     public async Task<ElasticsearchAnswer> SendAsync(
         CurlRequest request, ClusterLogin? login, CancellationToken cancellation)
@@ -56,7 +54,7 @@ internal sealed class CurlClient(ProvisionedCluster cluster)
                 var answer = new ElasticsearchAnswer($"{request}", node, response.StatusCode, body);
                 if (answer.Status != HttpStatusCode.Unauthorized) return answer;
 
-                // A node without the cluster's state refuses every password. What went wrong at another node says more.
+                // A node without the cluster state rejects every password, so an error from another node is preferred to this 401.
                 failure ??= login is { IsOurs: false } ? Refused(login, answer) : answer.Error();
             }
             catch (HttpRequestException error) when (!request.Writes || WasNotSent(error))
@@ -66,19 +64,23 @@ internal sealed class CurlClient(ProvisionedCluster cluster)
             catch (Exception lost) when (request.Writes && lost is HttpRequestException or OperationCanceledException)
             {
                 throw new StageException(
-                    $"{request} got no answer from {node.Host}, and may have been carried out: {lost.Message}",
-                    $"look before you send it again: {Advice.Status}");
+                    $"{request} got no response from {node.Host}, and may have been carried out: {lost.Message}",
+                    $"check the cluster before you send the request again: {Advice.Status}");
             }
         }
 
-        throw failure ?? NoAnswer("none is a member of the cluster");
+        throw failure ?? NoAnswer("none of the nodes is a member of the cluster");
     }
 
-    /// <summary>A rotation of Quorum's own passwords would not help an application or a person.</summary>
+    /// <summary>
+    /// Returns the error for a rejected login of an application or a person. It does not advise rotating Quorum's own passwords, which
+    /// would not help.
+    /// </summary>
     private static StageException Refused(ClusterLogin login, ElasticsearchAnswer answer) => new(
         $"Elasticsearch refuses the user {login.User}: it is disabled, or its password is not the one in SSM",
-        $"a user that has left cluster/users.yml is disabled until it is put back and deployed; {Advice.Plan} names other changes\n"
-            + $"to give it a new password: {Advice.Docs("access")}",
+        $"a user that was removed from cluster/users.yml is disabled until it is put back and deployed; "
+            + $"{Advice.Plan} lists other changes\n"
+            + $"to give the user a new password: {Advice.Docs("access")}",
         answer.Error());
 
     private static bool WasNotSent(HttpRequestException error) => error.HttpRequestError
@@ -86,5 +88,5 @@ internal sealed class CurlClient(ProvisionedCluster cluster)
         or HttpRequestError.NameResolutionError
         or HttpRequestError.SecureConnectionError;
 
-    private static StageException NoAnswer(string why) => new($"No node answers: {why}", Advice.Status);
+    private static StageException NoAnswer(string why) => new($"No node responds: {why}", Advice.Status);
 }

@@ -9,7 +9,8 @@ using Quorum.Secrets;
 namespace Quorum.Inspection;
 
 /// <summary>
-/// Sends one request and prints the answer. A read is a view. A write is locked, confirmed and recorded.
+/// Sends one request and prints the response. A write request takes the cluster's lock, requires confirmation and is recorded. A read
+/// request needs none of these steps.
 /// </summary>
 internal sealed record CurlCommand(
     string? CurlPath, string? CurlMethod, string? CurlBody, string? CurlAs, string? Confirm) : Command
@@ -22,7 +23,9 @@ internal sealed record CurlCommand(
 
     public override Effect Effect => IsView ? Effect.Reads : Effect.ChangesCluster;
 
-    /// <summary>One request cannot be half done, and its body must not be kept.</summary>
+    /// <summary>
+    /// The command is not recorded as unfinished work, because a single request cannot be resumed and its body must not be stored.
+    /// </summary>
     public override bool IsRecorded => false;
 
     // The body may come from a pipe, which can be read only once.
@@ -52,20 +55,21 @@ internal sealed record CurlCommand(
 
     private async Task<StageOutcome> WriteAsync(CommandRun run, ProvisionedCluster cluster, ClusterLogin? login)
     {
-        // The remedy does not repeat the command, because that has the body, and a failure is kept in the report.
+        // The advice does not repeat the command line, because it contains the request body, which must not end up in the report.
         if (!run.Settings.Consent.Confirms(Confirm))
         {
             if (Request.IsSearch)
                 throw new StageException(
-                    $"Nothing was sent: {Request} counts as a write, by its method.",
+                    $"Nothing was sent: {Request} counts as a write because of its HTTP method.",
                     "leave out --curl-method: a search works as a GET with the same body");
 
             throw new StageException(
-                $"Nothing was sent: {Request} changes the cluster, and --confirm does not give its name.",
+                $"Nothing was sent: {Request} changes the cluster, which requires --confirm with the cluster's name.",
                 $"add --confirm {run.Settings.ClusterName} to the command");
         }
 
-        // The record comes first, so that a write whose answer is lost has one too. SSM keeps its time and its sender.
+        // Record the write before sending it, so that it is recorded even if the response is lost. SSM adds the time and the caller's
+        // identity.
         await run.Context.Records.WriteAsync(RecordName.Curl, Describe(login), run.Cancellation);
 
         var answer = await new CurlClient(cluster).SendAsync(Request, login, run.Cancellation);
@@ -74,10 +78,10 @@ internal sealed record CurlCommand(
         var status = (int)answer.Status;
         if (status < 300) return StageOutcome.Changed(Name, $"sent {Describe(login)}: {status}");
 
-        // The failure leaves Elasticsearch's reason out, because that may quote the body.
+        // The error message omits Elasticsearch's reason, which may quote the request body.
         throw new StageException(
             $"Elasticsearch refused {Describe(login)}: {status} {answer.Error().Type}.",
-            "its answer above says why; correct the request or --curl-as");
+            "correct the request or --curl-as; the response above gives the reason");
     }
 
     private string Describe(ClusterLogin? login)

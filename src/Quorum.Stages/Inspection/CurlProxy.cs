@@ -4,8 +4,8 @@ using Quorum.Running;
 namespace Quorum.Inspection;
 
 /// <summary>
-/// A proxy to the cluster, and the file of options with which curl may use it. With that file the usual address leads
-/// to the proxy, whatever its port. So the manual's commands work on every way of access.
+/// A local proxy to the cluster, with a curl configuration file for using it. The file redirects 127.0.0.1:9200 to the proxy's actual port,
+/// so the commands in the manual work with every access method.
 /// </summary>
 internal sealed class CurlProxy : IDisposable
 {
@@ -23,7 +23,9 @@ internal sealed class CurlProxy : IDisposable
         _proxy = new(_http, nodes, port);
     }
 
-    /// <summary>The file's path from the repository's root. Whoever may read the file may use the port.</summary>
+    /// <summary>
+    /// The path of the curl configuration file, relative to the repository root. Anyone who can read the file can use the proxy.
+    /// </summary>
     public string OptionsFile => Path.GetRelativePath(_root, _file!);
 
     public Uri Address => _proxy.Address;

@@ -5,8 +5,8 @@ using Quorum.Settings;
 
 namespace Quorum.Inspection;
 
-/// <summary>A request that a person has typed.</summary>
-/// <param name="Path">With its query; with or without the first slash.</param>
+/// <summary>An HTTP request that the user entered on the command line.</summary>
+/// <param name="Path">The path, including any query string. The leading slash is optional.</param>
 internal sealed record CurlRequest(HttpMethod Method, string Path, byte[]? Body = null)
 {
     private static readonly string[] Methods = ["GET", "HEAD", "PUT", "POST", "DELETE"];
@@ -15,10 +15,14 @@ internal sealed record CurlRequest(HttpMethod Method, string Path, byte[]? Body 
 
     public bool IsSearch => Path.Split('?')[0].Split('/')[^1] is "_search" or "_count" or "_msearch";
 
-    /// <summary>Quorum cannot know what a POST does, so a search by POST counts too.</summary>
+    /// <summary>
+    /// Returns true for any method other than GET and HEAD. Even a search counts as a write if it uses POST, because Quorum cannot know
+    /// what a POST does.
+    /// </summary>
     public static bool IsWrite(string? method) => method?.ToUpperInvariant() is not (null or "GET" or "HEAD");
 
-    /// <exception cref="InputException">It lists all that is wrong, but never the body.</exception>
+    /// <exception cref="InputException">An option is invalid. The message lists every problem, but never includes the request
+    /// body.</exception>
     public static void Check(string? method, string? body, string? user)
     {
         var problems = new List<InputProblem>();
@@ -32,15 +36,15 @@ internal sealed record CurlRequest(HttpMethod Method, string Path, byte[]? Body 
         if (rightName is not null) problems.Add(new("CurlAs", user!, $"expected {rightName}"));
 
         if (body is ['@', .. var file] && !File.Exists(file))
-            problems.Add(new("CurlBody", body, "expected @ and a file that exists"));
+            problems.Add(new("CurlBody", body, "expected @ followed by the path of an existing file"));
         else if (body is not (null or ['@' or '{' or '[', ..]))
             problems.Add(new(
-                "CurlBody", InputProblem.Secret, "expected JSON in single quotes, or @ and a file's name"));
+                "CurlBody", InputProblem.Secret, "expected JSON in single quotes, or @ followed by a file name"));
 
         if (problems.Count > 0) throw new InputException(problems);
     }
 
-    /// <param name="body">The text itself, or <c>@</c> and a file.</param>
+    /// <param name="body">The request body, or <c>@</c> followed by the name of a file that contains it.</param>
     public static CurlRequest Read(string? path, string? method, string? body)
     {
         var text = body is ['@', .. var file] ? File.ReadAllText(file) : body;
@@ -48,16 +52,16 @@ internal sealed record CurlRequest(HttpMethod Method, string Path, byte[]? Body 
         return new(HttpMethod.Parse((method ?? "GET").ToUpperInvariant()), path ?? "/", bytes);
     }
 
-    /// <summary>Whatever the path is, the request goes to this node.</summary>
+    /// <summary>Creates the HTTP request for the given node. The path cannot redirect the request to another host.</summary>
     public HttpRequestMessage To(Uri node) =>
         new(Method, $"{node.GetLeftPart(UriPartial.Authority)}/{Path.TrimStart('/')}")
         {
-            // Elasticsearch takes the lines of a bulk under this type too.
+            // Elasticsearch also accepts application/json for the newline-delimited body of a bulk request.
             Content = Body is null
                 ? null
                 : new ByteArrayContent(Body) { Headers = { ContentType = new("application/json") } },
         };
 
-    /// <summary>The text leaves the query out, because a query can hold a body.</summary>
+    /// <summary>Returns the method and the path. The query string is omitted, because it can contain a request body.</summary>
     public override string ToString() => $"{Method} /{Path.TrimStart('/').Split('?')[0]}";
 }

@@ -2,13 +2,13 @@ using Quorum.Foundation;
 
 namespace Quorum.Settings;
 
-/// <summary>The targets and parameters of a build, the engine's own parameters among them.</summary>
+/// <summary>The targets and parameters of a build, including Nuke's built-in parameters.</summary>
 public sealed record BuildShape(IReadOnlyList<string> Targets, IReadOnlyList<BuildParameter> Parameters)
 {
-    /// <summary>Parameters of the engine that decide what is read and what runs.</summary>
+    /// <summary>The names of Nuke's built-in parameters that select which files are read and which targets run.</summary>
     public const string Target = "Target", Skip = "Skip", Profile = "Profile", Root = "Root", Help = "Help";
 
-    /// <summary>Looks a name up as the engine does, ignoring case and dashes.</summary>
+    /// <summary>Looks up a name as Nuke does, ignoring case and dashes.</summary>
     internal string? FindTarget(string word) =>
         Targets.FirstOrDefault(target => TypedText.Plain(target) == TypedText.Plain(word));
 
@@ -19,39 +19,41 @@ public sealed record BuildShape(IReadOnlyList<string> Targets, IReadOnlyList<Bui
     internal string? NearestParameter(string word) =>
         TypedText.Nearest(word, Parameters.Select(parameter => parameter.Name));
 
-    /// <summary>Returns the message for a word that should be a target and is not.</summary>
-    internal string NoTarget(string word) => $"no target of this build; {TargetHint(word)}";
+    /// <summary>Returns the error message for an unknown target name.</summary>
+    internal string NoTarget(string word) => $"not a target of this build; {TargetHint(word)}";
 
     private string TargetHint(string word)
     {
         if (FindParameter(word) is { } parameter) return $"did you mean {parameter.Option}?";
         if (TypedText.Nearest(word, Targets) is { } near) return $"did you mean {near}?";
 
-        return $"{Advice.Help} lists them";
+        return $"{Advice.Help} lists the targets";
     }
 }
 
-/// <param name="Name">The name as a parameters file has it, e.g. <c>DryRun</c>.</param>
+/// <param name="Name">The name as it is written in a parameters file, e.g. <c>DryRun</c>.</param>
 public sealed record BuildParameter(string Name, ParameterKind Kind)
 {
     public string? Description { get; init; }
 
-    /// <summary>Whether --help and completion offer it.</summary>
+    /// <summary>Whether the parameter appears in --help and in shell completion.</summary>
     public bool IsListed { get; init; }
 
     /// <summary>The form of the value, or of each item of a list.</summary>
     public ValueForm Form { get; init; } = new(typeof(string));
 
-    /// <summary>Says what is expected if a value does not convert to the parameter's type, else null.</summary>
+    /// <summary>
+    /// Returns a description of the expected format if a value cannot be converted to the parameter's type, and null otherwise.
+    /// </summary>
     public Func<string, string?> Flaw { get; init; } = _ => null;
 
     /// <summary>The character that splits a word into the items of an <see cref="ParameterKind.Array"/>.</summary>
     public char? Separator { get; init; }
 
-    /// <summary>A secret is never shown and never trimmed. A parameters file has it encrypted.</summary>
+    /// <summary>Whether the value is a secret. Secrets are never printed or trimmed, and are encrypted in parameters files.</summary>
     public bool IsSecret { get; init; }
 
-    /// <summary>In a parameters file, a relative path starts at the repository's root.</summary>
+    /// <summary>Whether the value is a path. A relative path in a parameters file is resolved against the repository root.</summary>
     public bool IsPath { get; init; }
 
     /// <inheritdoc cref="FollowsAttribute"/>
@@ -70,34 +72,32 @@ public enum ParameterKind
     /// <summary>One value.</summary>
     Text,
 
-    /// <summary>True or false; true when it stands alone on the command line.</summary>
+    /// <summary>True or false. A switch without a value on the command line is true.</summary>
     Switch,
 
     /// <summary>Names, joined by plus signs, commas or spaces.</summary>
     Names,
 
-    /// <summary>Values of any type, a word each.</summary>
+    /// <summary>A list of values of any type, with one command-line argument per value.</summary>
     Array,
 
     /// <summary>
-    /// <c>key=value</c> pairs. Every source adds its own, and a parameters file may have them as an object.
+    /// <c>key=value</c> pairs. The pairs from all sources are merged. In a parameters file, they may be written as a JSON object.
     /// </summary>
     Pairs,
 
-    /// <summary>One JSON object as text; a parameters file may have the object itself.</summary>
+    /// <summary>A string that contains a JSON object. In a parameters file, the object may be written directly.</summary>
     Json,
 }
 
-/// <summary>Says how a parameter is read, where its type does not.</summary>
+/// <summary>Specifies how to parse a parameter whose type does not determine its format.</summary>
 [AttributeUsage(AttributeTargets.Field | AttributeTargets.Property)]
 public sealed class ReadAsAttribute(ParameterKind kind) : Attribute
 {
     public ParameterKind Kind { get; } = kind;
 }
 
-/// <summary>
-/// Names the target after which the value may stand without the parameter's name, as in <c>Curl /_cat/nodes</c>.
-/// </summary>
+/// <summary>Makes a parameter positional: its value may directly follow the given target, as in <c>Curl /_cat/nodes</c>.</summary>
 [AttributeUsage(AttributeTargets.Field | AttributeTargets.Property)]
 public sealed class FollowsAttribute(string target) : Attribute
 {

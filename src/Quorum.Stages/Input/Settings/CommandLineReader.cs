@@ -3,10 +3,10 @@ using Quorum.Settings;
 
 namespace Quorum.Input.Settings;
 
-/// <summary>Gives each word of the command line a meaning, or refuses it. No word is dropped.</summary>
+/// <summary>Parses the command line. Every argument is either used or reported as an error.</summary>
 internal sealed class CommandLineReader(BuildShape build, IEnumerable<string> arguments, List<InputProblem> problems)
 {
-    /// <summary>People choose these values freely, so one may look like a target. <c>test</c> is common.</summary>
+    /// <summary>Parameters whose values are names chosen by users. Such a name may resemble a target, as <c>test</c> does.</summary>
     private static readonly string[] FreelyNamed = [BuildShape.Profile, "ClusterName", "RepositoryName"];
 
     private readonly Queue<string> _rest = new(arguments);
@@ -28,7 +28,7 @@ internal sealed class CommandLineReader(BuildShape build, IEnumerable<string> ar
         }
     }
 
-    /// <summary>The parameter whose value the last target still waits for.</summary>
+    /// <summary>The positional parameter of the most recent target, if that parameter has no value yet.</summary>
     private BuildParameter? Awaited
     {
         get
@@ -69,7 +69,7 @@ internal sealed class CommandLineReader(BuildShape build, IEnumerable<string> ar
         else ReadTarget(word);
     }
 
-    /// <summary>Makes the bare targets the value of <c>--target</c>, unless that option was given too.</summary>
+    /// <summary>Stores positional target names as the value of <c>--target</c>, unless that option was also specified.</summary>
     private void SettleTargets()
     {
         var named = _values.Find(value => value.Parameter.Name == BuildShape.Target);
@@ -100,7 +100,7 @@ internal sealed class CommandLineReader(BuildShape build, IEnumerable<string> ar
         if (_targets.Count > 0 && _values.Count > 0 && !IsExactTarget(word))
         {
             Refuse(
-                word, "a second target, or the rest of a value? Put targets first, and a value with spaces in quotes");
+                word, "this could be a second target or the rest of a value. Put targets first, and a value with spaces in quotes");
             return;
         }
 
@@ -153,7 +153,7 @@ internal sealed class CommandLineReader(BuildShape build, IEnumerable<string> ar
 
         if (words.Find(HidesWord) is { } joined)
         {
-            const string right = "a pasted space joins two arguments; type it again";
+            const string right = "a pasted non-standard space joins two arguments; type the space again";
             problems.Add(parameter.Problem(joined, right, InputPlace.CommandLine));
             return;
         }
@@ -180,7 +180,7 @@ internal sealed class CommandLineReader(BuildShape build, IEnumerable<string> ar
     }
 
     /// <summary>
-    /// A shell does not split at a non-breaking space, so an option or a target behind one ends up in the value.
+    /// Returns true if the value contains an option or a target after a non-breaking space. Shells do not split arguments at such a space.
     /// </summary>
     private bool HidesWord(string value)
     {
@@ -189,7 +189,10 @@ internal sealed class CommandLineReader(BuildShape build, IEnumerable<string> ar
         return laterWords.Any(word => IsOption(word) || IsExactTarget(word));
     }
 
-    /// <summary><c>--since $FILE Plan</c> with an empty variable must not run the default target.</summary>
+    /// <summary>
+    /// Rejects a target name that was read as an option's value. For example, if FILE is empty, <c>--since $FILE Plan</c> must not run the
+    /// default target.
+    /// </summary>
     private void RefuseSwallowedTargets()
     {
         foreach (var value in _values)
@@ -202,7 +205,7 @@ internal sealed class CommandLineReader(BuildShape build, IEnumerable<string> ar
                 var mayBeTarget = FreelyNamed.Contains(parameter.Name) ? IsExactTarget(word) : IsTarget(word);
                 if (!mayBeTarget) continue;
 
-                var right = $"a target, or the value of {parameter.Option}? Put the target first";
+                var right = $"this could be a target or the value of {parameter.Option}. Put the target first";
                 problems.Add(parameter.Problem(word, right, value.Place));
             }
         }
@@ -225,7 +228,7 @@ internal sealed class CommandLineReader(BuildShape build, IEnumerable<string> ar
         {
             var near = build.NearestParameter(name);
             var hint = near is null ? "" : $"did you mean --{InputProblem.Kebab(near)}? ";
-            Refuse(option, $"no parameter of this build; {hint}{Advice.Help} lists them");
+            Refuse(option, $"not a parameter of this build; {hint}{Advice.Help} lists the parameters");
         }
         else if (parts[0].All(char.IsAscii))
         {

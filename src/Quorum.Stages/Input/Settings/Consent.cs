@@ -4,14 +4,14 @@ using Quorum.Settings;
 namespace Quorum.Input.Settings;
 
 /// <summary>
-/// What a person has agreed to with <c>--confirm</c> and <c>--allow</c>. Consent in a parameter file holds for every run. So it is
-/// warned of, and only the guards of earlier releases take it.
+/// The confirmations that the user gave with <c>--confirm</c> and <c>--allow</c>. A confirmation in a parameters file would apply to every
+/// run, so it causes a warning. Only guards that existed in earlier releases still accept such a confirmation.
 /// </summary>
 internal sealed class Consent(QuorumSettings settings)
 {
     private IReadOnlyList<string> Names => settings.Provision.Allow;
 
-    /// <summary>A warning for each consent that stands in a file.</summary>
+    /// <summary>A warning for each confirmation that is stored in a parameters file.</summary>
     public IEnumerable<string> InFiles
     {
         get
@@ -27,25 +27,28 @@ internal sealed class Consent(QuorumSettings settings)
             return
                 from consent in given
                 where consent.File is not null
-                select $"{consent.File} gives {consent.Option} to every run. Take it out, and type it when you mean it";
+                select $"{consent.File} sets {consent.Option} for every run. "
+                    + "Remove it from the file, and pass it on the command line when you need it";
         }
     }
 
-    /// <summary>A warning for each name of <c>--allow</c> that no guard has needed so far.</summary>
+    /// <summary>A warning for each value of <c>--allow</c> that no guard has needed so far.</summary>
     public IEnumerable<string> Unused => settings.Origin is { } origin
         ? Names.Except(origin.UsedConsent).Select(name => $"nothing in this run needed --allow {name}. Check its spelling, or leave it out")
         : [];
 
-    /// <summary>This run again, with the cluster's name.</summary>
+    /// <summary>The current command, with <c>--confirm</c> and the cluster's name added.</summary>
     public Advice Confirming => Advice.Again.With("--confirm", settings.ClusterName);
 
-    /// <param name="given">The value of <c>--confirm</c>, or what a person has answered.</param>
+    /// <param name="given">The value of <c>--confirm</c>, or the user's reply to a prompt.</param>
     public bool Confirms(string? given) => given == settings.ClusterName;
 
-    /// <summary>Like <see cref="Confirms"/>, but a parameter file does not count.</summary>
+    /// <summary>Works like <see cref="Confirms"/>, but ignores a confirmation that is stored in a parameters file.</summary>
     public bool ConfirmsThisRun(string? given) => Confirms(given) && settings.Origin?.FileOf("Confirm") is null;
 
-    /// <summary>Ask only when the run needs the name, because it then counts as used.</summary>
+    /// <summary>
+    /// Returns whether <c>--allow</c> lists the name. Call this only when the run needs the permission, because it marks the name as used.
+    /// </summary>
     public bool Allows(string? name)
     {
         if (name is null || !Names.Contains(name)) return false;
@@ -54,10 +57,13 @@ internal sealed class Consent(QuorumSettings settings)
         return true;
     }
 
-    /// <summary>Like <see cref="Allows"/>, but a parameter file does not count.</summary>
+    /// <summary>Works like <see cref="Allows"/>, but ignores names that are stored in a parameters file.</summary>
     public bool AllowsThisRun(string? name) => settings.Origin?.FileOfAllow is null && Allows(name);
 
-    /// <summary>Returns the command with these names too. It repeats the present ones, because <c>--allow</c> replaces a file's.</summary>
+    /// <summary>
+    /// Returns the command with the given names added to <c>--allow</c>. Names from a parameters file are repeated, because the command
+    /// line overrides the file.
+    /// </summary>
     public Advice Allowing(IEnumerable<string> names, Advice? command = null) =>
         (command ?? Advice.Again).With("--allow", string.Join('+', settings.Origin?.FileOfAllow is null ? names : Names.Union(names)));
 }

@@ -3,14 +3,14 @@ using Quorum.Settings;
 
 namespace Quorum.Input.Settings;
 
-/// <summary>Finds a parameter's value among the environment variables, most of which are for other programs.</summary>
+/// <summary>Reads parameter values from environment variables, and ignores variables that are meant for other programs.</summary>
 internal sealed class EnvironmentReader(BuildShape build, InputSources sources, List<InputProblem> problems)
 {
     private const string Prefix = "nuke";
 
     /// <summary>
-    /// Shells and other tools export these names too, so a wrong value is ignored. <c>Profile</c> is not listed,
-    /// because ignoring it would send the run to another cluster.
+    /// Parameter names that shells and other tools also use for environment variables. An invalid value in such a variable is ignored.
+    /// <c>Profile</c> is not listed, because ignoring it would direct the run to the wrong cluster.
     /// </summary>
     private static readonly string[] SharedNames =
     [
@@ -28,7 +28,10 @@ internal sealed class EnvironmentReader(BuildShape build, InputSources sources, 
         return sources.Variables.ExceptBy(taken, variable => variable.Key).ToDictionary();
     }
 
-    /// <summary>Reads <c>DryRun</c> from <c>NUKE_DRY_RUN</c> or <c>DRY_RUN</c>. An empty variable is not set.</summary>
+    /// <summary>
+    /// Reads a parameter from the environment, for example <c>DryRun</c> from <c>NUKE_DRY_RUN</c> or <c>DRY_RUN</c>. An empty variable
+    /// counts as unset.
+    /// </summary>
     public GivenValue? Read(BuildParameter parameter)
     {
         var values = ValuesOf(parameter, Prefix).ToList();
@@ -39,7 +42,7 @@ internal sealed class EnvironmentReader(BuildShape build, InputSources sources, 
         var first = values[0];
         foreach (var other in values.Where(value => value.Text != first.Text))
         {
-            var right = $"the {first.Place} has another value; unset one of them";
+            var right = $"the {first.Place} has a different value; unset one of them";
             problems.Add(parameter.Problem(other.Text, right, other.Place));
         }
 
@@ -56,8 +59,8 @@ internal sealed class EnvironmentReader(BuildShape build, InputSources sources, 
         _names[prefix + Letters(parameter.Name)];
 
     /// <summary>
-    /// Says whether a variable is meant for another program, as <c>TARGET=x86_64</c> is for a compiler. The typo
-    /// <c>TARGET=Stauts</c> is meant for this build, and must not run the default target.
+    /// Returns whether a variable is meant for another program, such as <c>TARGET=x86_64</c> for a compiler. A typo such as
+    /// <c>TARGET=Stauts</c> is treated as meant for this build, so that it causes an error instead of running the default target.
     /// </summary>
     private bool IsForeign(GivenValue value) => value.Parameter.Name switch
     {

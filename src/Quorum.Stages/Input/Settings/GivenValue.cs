@@ -2,10 +2,9 @@ using Quorum.Foundation;
 
 namespace Quorum.Settings;
 
-/// <summary>What one source says about one parameter.</summary>
-/// <param name="Items">
-/// A text or a switch has one item. There is none when the source takes back the value of a more general source.
-/// </param>
+/// <summary>A parameter's value from one source: the command line, an environment variable or a file.</summary>
+/// <param name="Items">The items of the value. A text or a switch has one item. The list is empty if this source unsets the value of a more
+/// general source.</param>
 public sealed record GivenValue(BuildParameter Parameter, IReadOnlyList<string> Items, InputPlace Place)
 {
     /// <summary>The items as one text: names joined by +, pairs by spaces.</summary>
@@ -15,7 +14,7 @@ public sealed record GivenValue(BuildParameter Parameter, IReadOnlyList<string> 
 
     private bool NamesTargets => Parameter.Name is BuildShape.Target or BuildShape.Skip;
 
-    /// <summary>Returns the value in the one form that the rest of the build knows, however it was written.</summary>
+    /// <summary>Returns the value in canonical form, regardless of how it was written.</summary>
     internal GivenValue Normalized(BuildShape build)
     {
         if (Items.Count == 0) return this;

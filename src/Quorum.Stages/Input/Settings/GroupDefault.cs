@@ -6,11 +6,11 @@ using Quorum.Settings;
 namespace Quorum.Input.Settings;
 
 /// <summary>
-/// A parameter that shapes only the groups that do not say it themselves. When no group takes it, it changes nothing.
-/// It may then be left out, and whoever gives it is told, wherever it stands.
+/// A parameter that provides a default for node groups that do not set their own value. If no group uses the default, the parameter is
+/// optional, and setting it causes a warning or an error.
 /// </summary>
 /// <param name="Name">A parameter, or a key of <see cref="InfraOptions"/>.</param>
-/// <param name="Key">What a group says in its place.</param>
+/// <param name="Key">The node group key that overrides the default.</param>
 internal sealed record GroupDefault(string Name, string Key, Func<NodeGroup, InfraConfig, bool> IsTakenBy)
 {
     private const string VolumeSize = nameof(NodeGroup.VolumeSize), InstanceType = nameof(NodeGroup.InstanceType);
@@ -32,23 +32,28 @@ internal sealed record GroupDefault(string Name, string Key, Func<NodeGroup, Inf
 
     public static IEnumerable<GroupDefault> Unused(InfraConfig infra)
     {
-        // Groups that cannot be read are a problem of their own.
+        // If NodeGroups cannot be parsed, the list is empty and the error is reported elsewhere.
         var groups = infra.Groups;
         return groups.Count == 0 ? [] : All.Where(each => !groups.Any(group => each.IsTakenBy(group, infra)));
     }
 
-    /// <summary>Refuses a parameter without effect on the command line, where people expect a change at once.</summary>
+    /// <summary>
+    /// Returns an error for each command-line parameter that has no effect, because the user expects it to change something.
+    /// </summary>
     public static IEnumerable<InputProblem> Refusals(InfraConfig infra, BuildInput input) =>
         WithoutEffect(infra, input).Where(IsRefused);
 
-    /// <summary>A file or a variable may serve other profiles too, so a value in one is only warned of.</summary>
+    /// <summary>
+    /// Returns a warning for each value in a file or an environment variable that has no effect. This is not an error, because other
+    /// profiles may use the value.
+    /// </summary>
     public static IEnumerable<InputProblem> Warnings(InfraConfig infra, BuildInput input) =>
         from problem in WithoutEffect(infra, input)
         where !IsRefused(problem)
         let drop = HowToDrop(problem, input.Profile)
-        select problem with { Right = $"{problem.Right}. To end this warning, {drop}" };
+        select problem with { Right = $"{problem.Right}. To remove this warning, {drop}" };
 
-    /// <summary>Names what a person must raise to enlarge the volumes of a group.</summary>
+    /// <summary>Returns the name of the setting that determines a node group's volume size.</summary>
     public static string VolumeSettingOf(InfraConfig infra, string group)
     {
         var hasOwnSize = infra.Groups.Any(each => each.Name == group && each.VolumeSize is not null);
@@ -57,7 +62,7 @@ internal sealed record GroupDefault(string Name, string Key, Func<NodeGroup, Inf
         return group == NodeGroup.Master ? $"masterVolumeSize in {InfraOptions.Parameter}" : VolumeSize;
     }
 
-    /// <summary>Names what a person must change to give a group another instance type.</summary>
+    /// <summary>Returns the name of the setting that determines a node group's instance type.</summary>
     public static string TypeSettingOf(InfraConfig infra, string group)
     {
         var hasOwnType = infra.Groups.Any(each => each.Name == group && each.InstanceType is not null);
@@ -66,7 +71,7 @@ internal sealed record GroupDefault(string Name, string Key, Func<NodeGroup, Inf
         return group == NodeGroup.Master ? $"masterInstanceType of {InfraOptions.Parameter}" : "SlotInstanceType";
     }
 
-    // The masters have the type of the other slots, unless masterInstanceType gives them another.
+    // Dedicated masters use SlotInstanceType, unless masterInstanceType overrides it.
     private static bool TakesSlotInstanceType(NodeGroup group, InfraConfig infra) =>
         group.InstanceType is null
         && (group.Name != NodeGroup.Master || infra.MasterInstanceType == infra.InstanceType);
@@ -88,9 +93,9 @@ internal sealed record GroupDefault(string Name, string Key, Func<NodeGroup, Inf
 
     private string Right(InfraConfig infra) => infra.NodeGroups.Length > 0
         ? $"has no effect on any group; change {Key} in NodeGroups instead"
-        : "has no effect without dedicatedMasters=true";
+        : "has no effect unless you set \"dedicatedMasters\": true in InfraOptions";
 
-    /// <returns>The strongest source first.</returns>
+    /// <returns>One problem for each source that sets the value, with the highest precedence first.</returns>
     private IEnumerable<InputProblem> Given(BuildInput input, string right)
     {
         var parameter = IsOption ? InfraOptions.Parameter : Name;

@@ -5,9 +5,7 @@ using Quorum.Input.Settings;
 
 namespace Quorum.Settings;
 
-/// <summary>
-/// Reads the <c>key=value</c> pairs that set what has no parameter of its own, e.g. <c>natGateways=one</c>.
-/// </summary>
+/// <summary>Parses <c>key=value</c> pairs such as <c>natGateways=one</c>, which set the options that have no dedicated parameter.</summary>
 public static partial class InfraOptions
 {
     public const string Parameter = "InfraOptions";
@@ -22,7 +20,8 @@ public static partial class InfraOptions
     internal static IEnumerable<string> Keys => All.Select(option => option.Key).Where(key => Setting.OfKey(key) is null);
 
     /// <summary>
-    /// Applies the pairs to settings that are made in code. Only <see cref="SettingsReader"/> checks the rules.
+    /// Applies the pairs to settings that were created in code. Unlike <see cref="SettingsReader"/>, this method does not validate the
+    /// resulting settings.
     /// </summary>
     /// <exception cref="InputException">A pair is malformed, unknown or given twice.</exception>
     public static QuorumSettings WithInfraOptions(this QuorumSettings settings, string? text)
@@ -43,7 +42,7 @@ public static partial class InfraOptions
         var infra = settings.Infra with
         {
             MasterInstanceType = settings.InstanceType,
-            // On the embedded AWS, each step of a roll would wait a minute for a load balancer.
+            // The load balancer is off by default on the embedded AWS, because it would add a minute to each step of a roll.
             LoadBalancer = settings.Cloud == CloudKind.Aws,
         };
         settings = settings with { Infra = infra };
@@ -54,7 +53,7 @@ public static partial class InfraOptions
             if (pair.Split('=', 2) is not [{ Length: > 0 } key, { Length: > 0 } value])
                 Refuse(pair, "expected key=value, e.g. natGateways=one");
             else if (!seen.Add(key)) Refuse(pair, $"give {key} only once");
-            else if (Setting.OfKey(key) is { } setting) Refuse(key, $"is given by the parameter {setting.Parameter}");
+            else if (Setting.OfKey(key) is { } setting) Refuse(key, $"must be set with the parameter {setting.Parameter}");
             else if (Find(key) is not { } option) Refuse(key, Unknown(key));
             else if (option.Set(settings, value) is { } changed) settings = changed;
             else Refuse(pair, $"expected {option.Right}");
@@ -65,7 +64,7 @@ public static partial class InfraOptions
         void Refuse(string value, string right) => problems.Add(new(Parameter, value, right));
     }
 
-    /// <summary>Returns the key that somebody may have meant, or null.</summary>
+    /// <summary>Returns the known key that is closest to a misspelled name, or null.</summary>
     internal static string? NearestKey(string name) => TypedText.Nearest(name, Keys);
 
     /// <returns>Null for an unknown key.</returns>
@@ -88,7 +87,7 @@ public static partial class InfraOptions
         return string.Join(';', merged);
     }
 
-    /// <summary>Splits the text into its pairs. A pair with a value in JSON stays whole, whatever that holds.</summary>
+    /// <summary>Splits the text into its pairs. A JSON value is never split, even if it contains separators.</summary>
     internal static string[] Pairs(string? text)
     {
         var plainAndJsonInTurns = JsonPair().Split(text ?? "");
@@ -102,7 +101,7 @@ public static partial class InfraOptions
     internal static bool TakesJson(string key) => InfraConfigKeys.Find(key) is { Option.IsJson: true };
 
     private static string Unknown(string key) =>
-        NearestKey(key) is { } near ? $"is no option; did you mean {near}?" : $"expected one of {Words.List(Keys)}";
+        NearestKey(key) is { } near ? $"is not a known option; did you mean {near}?" : $"expected one of {Words.List(Keys)}";
 
     private static List<string> PairsOfPart(string part)
     {
@@ -160,10 +159,11 @@ public static partial class InfraOptions
     [GeneratedRegex(@"[,+](?=\s*(?<key>\w+)=)")]
     private static partial Regex JoinedKey();
 
-    // The atomic group ends at the next bracket outside a text, so that a long value is read only once.
+    // The atomic group matches up to the next bracket outside a string. It prevents backtracking in long values.
     [GeneratedRegex("""(?:[,+]\s*)?\b(\w+=[{\[](?>"(?:[^"\\]|\\.)*"|[^"{}\[\]])*[}\]])[,+]?""")]
     private static partial Regex JsonPair();
 
-    /// <param name="Set">Returns null when the text cannot be read. <paramref name="Right"/> then says what can.</param>
+    /// <param name="Set">Applies a value, or returns null if the value is invalid. <paramref name="Right"/> describes the valid
+    /// values.</param>
     private sealed record Option(string Key, ValueForm Form, string Right, Func<QuorumSettings, string, QuorumSettings?> Set);
 }

@@ -4,8 +4,8 @@ using Quorum.Input.Settings;
 namespace Quorum.Settings;
 
 /// <summary>
-/// Reads the command line, the environment and the parameters files, in this order of precedence. The build engine
-/// only gets the result, because its own reader drops what it does not understand and runs anyway.
+/// Reads the command line, the environment and the parameters files, in this order of precedence. Nuke receives only the result, because
+/// Nuke's own parser ignores invalid input and runs the build anyway.
 /// </summary>
 public static class InputReader
 {
@@ -38,7 +38,7 @@ public static class InputReader
 
         GivenValue? Given(string name) => values.Find(value => value.Parameter.Name == name);
 
-        // A value that a stronger source overrides does no harm, so it is not checked.
+        // A value that is overridden by a source with higher precedence is not validated, because it has no effect.
         bool IsOpen(BuildParameter parameter) =>
             parameter.Kind == ParameterKind.Pairs || !values.Exists(value => value.Parameter == parameter);
 
@@ -81,14 +81,14 @@ public static class InputReader
             if (sources.IsRoot(folder)) return folder;
         }
 
-        problems.Add(new(BuildShape.Root, sources.WorkingFolder, $"{right}; name it with --root")
+        problems.Add(new(BuildShape.Root, sources.WorkingFolder, $"{right}; specify the repository with --root")
         {
             Place = new("working folder"),
         });
         return null;
     }
 
-    /// <returns>The last profile's file first, the common one last.</returns>
+    /// <returns>The parameters files in order of precedence: the last profile's file first, and parameters.json last.</returns>
     private static List<ParameterFile> FilesOf(
         string root, GivenValue? profiles, InputSources sources, List<InputProblem> problems)
     {

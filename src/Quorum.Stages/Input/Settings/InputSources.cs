@@ -2,7 +2,7 @@ using System.Collections;
 
 namespace Quorum.Settings;
 
-/// <summary>Everything that <see cref="InputReader"/> may look at.</summary>
+/// <summary>The arguments, environment variables and files that <see cref="InputReader"/> reads.</summary>
 /// <param name="ReadFile">Returns the text of a file by its full path, or null when there is no such file.</param>
 public sealed record InputSources(
     IReadOnlyList<string> Arguments,
@@ -26,7 +26,7 @@ public sealed record InputSources(
     {
         if (!File.Exists(path)) return null;
         if (new FileInfo(path).Length > Limits.ParameterFileKiB * 1024)
-            throw new IOException($"it is larger than {Limits.ParameterFileKiB} KiB");
+            throw new IOException($"the file is larger than {Limits.ParameterFileKiB} KiB");
 
         return File.ReadAllText(path);
     }

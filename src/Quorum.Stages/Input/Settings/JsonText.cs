@@ -6,12 +6,14 @@ using System.Text.RegularExpressions;
 namespace Quorum.Input.Settings;
 
 /// <summary>
-/// Reads JSON as people write it and as Kibana's Console takes it: with comments, trailing commas, triple quotes and
-/// the request above the body. It knows the line of each part.
+/// Parses the relaxed JSON that Kibana's Console accepts, with comments, trailing commas, triple quotes and a request line above the body.
+/// Tracks the line number of each element.
 /// </summary>
 internal sealed partial class JsonText
 {
-    /// <summary>The cluster's answer adds a few levels to this, and may have at most 64.</summary>
+    /// <summary>
+    /// The maximum nesting depth. Responses are parsed to a depth of 64, and Elasticsearch adds a few levels when it returns a definition.
+    /// </summary>
     public const int MaxDepth = 48;
 
     public const string Empty = "the file is empty";
@@ -30,21 +32,21 @@ internal sealed partial class JsonText
 
         Problem = string.IsNullOrWhiteSpace(plain) ? (1, Empty) : FirstProblem();
 
-        // The document keeps these very bytes, so the position of an element tells its line.
+        // JsonDocument does not copy the byte array, so an element's offset in the array gives its line number.
         if (Problem is null) Root = JsonDocument.Parse(_bytes, new() { AllowTrailingCommas = true }).RootElement;
     }
 
-    /// <summary>The root is undefined when there is a <see cref="Problem"/>. It keeps duplicate names.</summary>
+    /// <summary>The root element, with duplicate property names preserved. Undefined if there is a <see cref="Problem"/>.</summary>
     public JsonElement Root { get; }
 
-    /// <summary>The reason never quotes the text, which may be a secret.</summary>
+    /// <summary>The first syntax error, or null. The message never quotes the JSON, which may contain a secret.</summary>
     public (int Line, string Why)? Problem { get; }
 
     public static string TooDeep => $"nested more than {MaxDepth} levels deep";
 
     public int LineOf(JsonElement value) => LineOf(JsonMarshal.GetRawUtf8Value(value));
 
-    // An empty name has no position of its own.
+    // An empty property name has no offset, so the line of its value is used.
     public int LineOf(JsonProperty pair) =>
         pair.NameEquals("") ? LineOf(pair.Value) : LineOf(JsonMarshal.GetRawUtf8PropertyName(pair));
 
@@ -57,7 +59,7 @@ internal sealed partial class JsonText
         return linesBefore + 1;
     }
 
-    /// <summary>Returns what replaces a token in plain JSON. It keeps the line ends, so no later line moves.</summary>
+    /// <summary>Converts a token to standard JSON. Line breaks are preserved, so that line numbers stay correct.</summary>
     private static string Plain(Match token)
     {
         if (token.Groups["kept"].Success) return token.Value;
@@ -77,7 +79,7 @@ internal sealed partial class JsonText
                 var opensLevel = reader.TokenType is JsonTokenType.StartObject or JsonTokenType.StartArray;
                 if (opensLevel && reader.CurrentDepth == MaxDepth) return (LineAt(reader.TokenStartIndex), TooDeep);
 
-                // The reader notices half a surrogate pair only when it decodes the text.
+                // Decode the string, because the reader does not detect an unpaired surrogate otherwise.
                 if (reader.ValueIsEscaped) reader.GetString();
             }
 
@@ -85,7 +87,7 @@ internal sealed partial class JsonText
         }
         catch (InvalidOperationException)
         {
-            return (LineAt(reader.TokenStartIndex), @"not valid JSON: a \u escape is half a character");
+            return (LineAt(reader.TokenStartIndex), @"not valid JSON: a \u escape is only half of a surrogate pair");
         }
         catch (JsonException error)
         {
@@ -98,10 +100,10 @@ internal sealed partial class JsonText
 
     private string Cause(int offset) => _bytes.AsSpan(Math.Min(offset, _bytes.Length)) switch
     {
-        [] => "it ends before every bracket and quote is closed",
+        [] => "the text ends before every bracket and quote is closed",
         [> 127, ..] => "this line has a pasted character, such as a curly quote or a non-breaking space",
-        [(byte)'\'', ..] => "names and text need double quotes",
-        _ => "a comma, quote or bracket is missing or too many, here or just before",
+        [(byte)'\'', ..] => "names and strings need double quotes",
+        _ => "there is a missing or extra comma, quote or bracket, here or just before",
     };
 
     // Strings are matched so that nothing in them counts as a comment.

@@ -5,26 +5,28 @@ using Quorum.Rollout.Versions;
 
 namespace Quorum.Settings;
 
-/// <summary>The repository's own list of known versions. It replaces the built-in one, unless it is older.</summary>
+/// <summary>
+/// The repository's own list of known Elasticsearch versions. It replaces Quorum's built-in list, unless the built-in list is newer.
+/// </summary>
 public static class KnownVersionsFile
 {
     public const string Name = "images/known-versions.json";
 
-    /// <exception cref="StageException">The file is there and cannot be used.</exception>
+    /// <exception cref="StageException">The file exists, but is unreadable or invalid.</exception>
     public static KnownVersions OrBuiltIn(string root)
     {
         var own = Read(root);
         return own is null || IsOlder(own) ? KnownVersions.Default : own;
     }
 
-    /// <summary>Says why the file is not used. Returns null when it is used, or when there is none.</summary>
+    /// <summary>Returns the reason why the file is ignored, or null if the file is used or does not exist.</summary>
     public static string? WhyUnused(string root)
     {
         var own = Read(root);
         if (own is null || !IsOlder(own)) return null;
 
         return $"{Name} is not used: its \"asOf\" is {own.AsOf}, "
-            + $"and Quorum has a list of {KnownVersions.Default.AsOf}; update or delete it";
+            + $"and Quorum's built-in list is newer ({KnownVersions.Default.AsOf}); update or delete the file";
     }
 
     private static bool IsOlder(KnownVersions own) => string.CompareOrdinal(own.AsOf, KnownVersions.Default.AsOf) < 0;

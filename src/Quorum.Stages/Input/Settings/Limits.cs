@@ -5,6 +5,6 @@ public static class Limits
 {
     public const int MinPort = 1024, MaxPort = 65535;
 
-    /// <summary>Largest parameters file. One with every parameter has about 2 KiB.</summary>
+    /// <summary>The maximum size of a parameters file. A file that sets every parameter is about 2 KiB.</summary>
     public const int ParameterFileKiB = 256;
 }

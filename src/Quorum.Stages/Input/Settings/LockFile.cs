@@ -57,7 +57,8 @@ internal static class LockFile
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            throw new StageException($"{name} cannot be written: {error.Message}", "make its folder writable, then run it again", error);
+            throw new StageException(
+                $"{name} cannot be written: {error.Message}", "make its folder writable, then run the command again", error);
         }
     }
 }

@@ -1,8 +1,7 @@
 namespace Quorum.Settings;
 
 /// <summary>
-/// Keeps calls to this machine away from the environment's proxy. The proxy cannot reach the embedded AWS, and must not
-/// see its secrets.
+/// Makes requests to localhost bypass the environment's HTTP proxy. The proxy cannot reach the embedded AWS, and must not see its secrets.
 /// </summary>
 public static class LoopbackBypass
 {
@@ -10,8 +9,8 @@ public static class LoopbackBypass
     private static readonly string[] Hosts = ["127.0.0.1", "localhost", "::1"];
 
     /// <summary>
-    /// Call this before the first request. It sets variables, because .NET, the AWS SDK and the programs that the build
-    /// starts each read them on their own.
+    /// Adds the loopback hosts to NO_PROXY, which .NET, the AWS SDK and child processes each read independently. Call this before the first
+    /// request.
     /// </summary>
     public static void Install()
     {

@@ -13,7 +13,9 @@ public sealed record ParameterFile(string Name, string Text)
 
     public static string NameOf(string profile) => $".nuke/parameters.{profile}.json";
 
-    /// <summary>Where a value for this profile belongs; the local one has the file that all others build on.</summary>
+    /// <summary>
+    /// Returns the parameters file of a profile. The local profile uses parameters.json, which all other profiles inherit from.
+    /// </summary>
     public static string For(string profile) => profile == "local" ? Common : NameOf(profile);
 
     /// <returns>The values as they were written.</returns>
@@ -36,10 +38,10 @@ public sealed record ParameterFile(string Name, string Text)
             if (key == "$schema") return;
             if (build.FindParameter(key) is not { } parameter || (parameter.Name != key && !parameter.OfEngine))
             {
-                problems.Add(new("Key", key, $"no parameter of this build; {Hint(build, key)}") { Place = place });
+                problems.Add(new("Key", key, $"not a parameter of this build; {Hint(build, key)}") { Place = place });
             }
             else if (values.Find(each => each.Parameter == parameter) is { } earlier)
-                problems.Add(new("Key", key, $"line {earlier.Place.Line} has it too; keep one of them") { Place = place });
+                problems.Add(new("Key", key, $"is also set on line {earlier.Place.Line}; keep one of them") { Place = place });
             else if (WordsOf(parameter, value) is var words && words.Contains(null))
                 problems.AddRange(Unreadable(parameter, value, place));
             else
@@ -54,13 +56,15 @@ public sealed record ParameterFile(string Name, string Text)
         var isOption = option is not null && (parameter is null || option.Equals(key, StringComparison.OrdinalIgnoreCase));
         if (isOption) return $$"""write it as "{{InfraOptions.Parameter}}": { "{{option}}": … }""";
 
-        return parameter is null ? $"{Advice.Help} lists them" : $"did you mean {parameter}?";
+        return parameter is null ? $"{Advice.Help} lists the parameters" : $"did you mean {parameter}?";
     }
 
-    /// <summary>Of an object of options, only the wrong members are named.</summary>
+    /// <summary>
+    /// Returns the problems with a value that cannot be parsed. For an object of options, only the invalid members are reported.
+    /// </summary>
     private static IEnumerable<InputProblem> Unreadable(BuildParameter parameter, JsonElement value, InputPlace place)
     {
-        if (parameter.Kind != ParameterKind.Pairs) return [Problem(value.GetRawText(), "text, a number, true or false")];
+        if (parameter.Kind != ParameterKind.Pairs) return [Problem(value.GetRawText(), "expected text, a number, true or false")];
         if (value.ValueKind != JsonValueKind.Object)
             return [Problem(value.GetRawText(), """expected an object, e.g. { "natGateways": "one" }""")];
 
@@ -69,19 +73,19 @@ public sealed record ParameterFile(string Name, string Text)
         IEnumerable<InputProblem> OfOption(JsonProperty option)
         {
             if (InfraOptions.FormOf(option.Name) is null && InfraOptions.NearestKey(option.Name) is { } near)
-                return [Problem(option.Name, $"is no option; did you mean {near}?")];
+                return [Problem(option.Name, $"is not a known option; did you mean {near}?")];
             if (!InfraOptions.TakesJson(option.Name) || option.Value.ValueKind != JsonValueKind.Object)
                 return [Problem($"{option}", "expected one plain value or list for each key, without a semicolon")];
 
             return from member in option.Value.EnumerateObject()
                    where Word(member.Value) is null
-                   select Problem($"{option.Name}: {member}", $"expected one plain value for {member.Name}; to have none, delete it");
+                   select Problem($"{option.Name}: {member}", $"expected one plain value for {member.Name}; to unset it, delete the key");
         }
 
         InputProblem Problem(string given, string right) => parameter.Problem(given.ReplaceLineEndings(" "), right, place);
     }
 
-    /// <returns>Null in the place of whatever is nested too deeply.</returns>
+    /// <returns>The value's items as strings, with null for each item that is nested too deeply.</returns>
     private static string?[] WordsOf(BuildParameter parameter, JsonElement value) => value.ValueKind switch
     {
         JsonValueKind.Null => [],

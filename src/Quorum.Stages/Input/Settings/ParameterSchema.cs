@@ -8,7 +8,7 @@ using Quorum.Input.Settings;
 namespace Quorum.Settings;
 
 /// <summary>
-/// The JSON schema of the parameters files. It keeps the layout of Nuke 8, in which shell completion looks for names.
+/// The JSON schema of the parameters files. It uses the layout of Nuke 8, because shell completion depends on that layout.
 /// </summary>
 public static partial class ParameterSchema
 {
@@ -25,11 +25,11 @@ public static partial class ParameterSchema
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            // No run depends on the file, and the next one tries again.
+            // Ignore the error. The build does not need the schema file, and the next run tries to write it again.
         }
     }
 
-    /// <param name="rules">What <c>SkipRules</c> may name.</param>
+    /// <param name="rules">The valid values of <c>SkipRules</c>.</param>
     internal static string Of(BuildShape build, IReadOnlyList<string> rules)
     {
         var listed = new JsonObject();
@@ -69,7 +69,7 @@ public static partial class ParameterSchema
         var form = Setting.All.FirstOrDefault(setting => setting.Parameter == parameter.Name)?.Form ?? parameter.Form;
         var schema = parameter switch
         {
-            // Nuke's own schema marks a secret with a default.
+            // As in Nuke's own schema, a placeholder default value marks the parameter as a secret.
             { IsSecret: true } =>
                 new() { ["type"] = Array("string", "array", "null"), ["default"] = "Enter it with nuke :secrets" },
             { Name: BuildShape.Target or BuildShape.Skip } => Names([.. build.Targets.Order(StringComparer.Ordinal)]),
@@ -134,7 +134,7 @@ public static partial class ParameterSchema
         };
     }
 
-    // Completion in bash takes the first list below "Skip" for the targets.
+    // Bash completion reads the target names from the first list under "Skip", so "items" must come first.
     private static JsonObject Names(IReadOnlyList<string>? choices)
     {
         if (choices is null) return new() { ["type"] = Array("array", "string", "null") };
@@ -175,8 +175,8 @@ public static partial class ParameterSchema
     };
 
     /// <summary>
-    /// Describes a choice in two ways. An editor offers the list. The pattern accepts the other spellings that the
-    /// build reads: a number as text, and an enum in any case.
+    /// Returns the schema for a fixed set of values. Its list provides the suggestions for editors. Its pattern accepts the other valid
+    /// spellings: a number in quotes, and an enum value in upper or lower case.
     /// </summary>
     private static JsonObject Choice(IReadOnlyList<string> choices, Type type)
     {
@@ -193,7 +193,7 @@ public static partial class ParameterSchema
 
     private static string Whole(string pattern) => $@"^\s*({pattern})\s*$";
 
-    // A pattern in a schema has no flag that ignores case.
+    // JSON Schema patterns have no case-insensitive flag.
     private static string AnyCase(string words) => Whole(string.Concat(words.Select(BothCases)));
 
     private static string BothCases(char ch) =>

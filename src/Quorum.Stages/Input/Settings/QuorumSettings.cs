@@ -8,8 +8,8 @@ using Quorum.Rollout.Versions;
 namespace Quorum.Settings;
 
 /// <summary>
-/// All settings of the pipeline as one immutable value, read from the build's parameters and validated before the first stage.
-/// A property with <see cref="SettingAttribute"/> is read, checked and described to editors by its type and attributes.
+/// All settings of the pipeline as one immutable value, read from the build's parameters and validated before the first stage. For each
+/// property with <see cref="SettingAttribute"/>, its type and attributes determine parsing, validation and the JSON schema.
 /// </summary>
 public sealed record QuorumSettings
 {
@@ -19,7 +19,7 @@ public sealed record QuorumSettings
     /// <summary>Name of the Nuke profile: <c>local</c>, <c>staging</c>, <c>prod</c>.</summary>
     public required string Profile { get; init; }
 
-    /// <summary>Those that <see cref="Profile"/> builds on: <c>prod</c> in <c>--profile prod+large</c>.</summary>
+    /// <summary>The profiles that <see cref="Profile"/> inherits from, such as <c>prod</c> in <c>--profile prod+large</c>.</summary>
     internal IReadOnlyList<string> EarlierProfiles { get; init; } = [];
 
     /// <summary><c>local</c>: the embedded AWS on loopback. <c>aws</c>: the account the credentials belong to.</summary>
@@ -27,11 +27,14 @@ public sealed record QuorumSettings
     public required CloudKind Cloud { get; init; }
 
     /// <summary>
-    /// Where AWS is asked instead of at Amazon: <c>AWS_ENDPOINT_URL</c>, which its clients read by themselves. Null: at Amazon.
+    /// The custom endpoint in <c>AWS_ENDPOINT_URL</c>, which the AWS SDK applies automatically. Null if the standard AWS endpoints are
+    /// used.
     /// </summary>
     public Uri? AwsEndpoint { get; init; }
 
-    /// <summary>AWS is played on this machine, whatever the profile. Its nodes need no image that a Docker engine built.</summary>
+    /// <summary>
+    /// Whether AWS is emulated on this machine, regardless of the profile. Simulated nodes do not need an image built by Docker.
+    /// </summary>
     public bool OnThisMachine => Cloud == CloudKind.Local || AwsEndpoint is { IsLoopback: true };
 
     [Setting(Carry.Address)]
@@ -40,7 +43,7 @@ public sealed record QuorumSettings
     [Setting(Carry.Address, "DeployRegion")]
     public required string Region { get => Infra.Region; init => Infra = Infra with { Region = value }; }
 
-    /// <summary>A region that counts as known, although the AWS SDK does not list it.</summary>
+    /// <summary>A region to accept even though the AWS SDK does not list it yet.</summary>
     [Setting(Carry.Address)]
     public string? NewRegion { get; init; }
 
@@ -48,11 +51,11 @@ public sealed record QuorumSettings
     [Setting(Carry.Shape)]
     public string? ElasticsearchYml { get; init; }
 
-    /// <summary>Another profile, whose files in <c>cluster/</c> apply to this one too.</summary>
+    /// <summary>The name of another profile whose files in <c>cluster/</c> also apply to this profile.</summary>
     [Setting(Carry.Shape)]
     public string? ClusterFilesOf { get; init; }
 
-    /// <summary>12 digits. Deploying into any other account is refused.</summary>
+    /// <summary>The 12-digit AWS account ID. Quorum refuses to deploy to any other account.</summary>
     [Setting(Carry.Address, "DeployAccount")]
     public required string AccountId { get => Infra.AccountId; init => Infra = Infra with { AccountId = value }; }
 
@@ -60,7 +63,7 @@ public sealed record QuorumSettings
     [Setting(Carry.Address), Range(Limits.MinPort, Limits.MaxPort)]
     public required int LocalPort { get; init; }
 
-    /// <summary>What runs the tasks of the embedded AWS: auto | containers | simulated.</summary>
+    /// <summary>How the embedded AWS runs ECS tasks: auto, containers or simulated.</summary>
     [Setting(Carry.Shape), AllowedValues("auto", "containers", "simulated")]
     public required string LocalRuntime { get; init; }
 
@@ -92,12 +95,16 @@ public sealed record QuorumSettings
     [Setting(Carry.Shape)]
     public bool Kibana { get => Infra.Kibana; init => Infra = Infra with { Kibana = value }; }
 
-    /// <summary>Whose image these settings describe: <c>elasticsearch</c>, or in <see cref="OfKibana"/> <c>kibana</c>.</summary>
+    /// <summary>
+    /// The product whose image these settings describe: normally <c>elasticsearch</c>, but <c>kibana</c> for <see cref="OfKibana"/>.
+    /// </summary>
     internal string Product { get; private init; } = "elasticsearch";
 
     internal bool AreOfKibana => Product == "kibana";
 
-    /// <summary>The settings with which Kibana's image is pinned, built and pushed. Fargate has either processor.</summary>
+    /// <summary>
+    /// The settings used to pin, build and push Kibana's image. One platform is enough, because Fargate supports both amd64 and arm64.
+    /// </summary>
     internal QuorumSettings OfKibana => this with
     {
         Product = "kibana",
@@ -108,19 +115,24 @@ public sealed record QuorumSettings
 
     internal string OfficialKibanaImage => $"docker.elastic.co/kibana/kibana:{ElasticsearchVersion}";
 
-    /// <summary>A mirror of Elastic's registry keeps the names of both images. This is null for any other base image.</summary>
+    /// <summary>
+    /// Kibana's image in the same mirror as the Elasticsearch base image. Null if the base image does not use Elastic's repository names.
+    /// </summary>
     private string? MirroredKibanaImage =>
         BaseImage.Split(["/elasticsearch/elasticsearch:", "/kibana/kibana:"], StringSplitOptions.None) is [var mirror, _]
             ? $"{mirror}/kibana/kibana:{ElasticsearchVersion}"
             : null;
 
-    /// <summary>Kibana's base image as the Docker engine of the embedded AWS has it; null elsewhere.</summary>
+    /// <summary>The name of Kibana's base image in the Docker engine that the embedded AWS uses. Null in other environments.</summary>
     internal string? LocalKibanaImage { get; init; }
 
     private string? EnginePlatform { get; init; }
 
-    /// <summary>The settings for a Docker engine that runs the tasks: under emulation, Elasticsearch does not start.</summary>
-    /// <param name="platform">Of the engine's processor; null without an engine.</param>
+    /// <summary>
+    /// Returns settings that build for the platform of the Docker engine that runs the tasks, because Elasticsearch does not start under
+    /// CPU emulation.
+    /// </summary>
+    /// <param name="platform">The Docker engine's native platform, or null if there is no engine.</param>
     internal QuorumSettings OnEngineOf(string? platform) => platform is null
         ? this
         : this with { EnginePlatform = platform, Platform = Platforms.Contains(platform) ? Platform : platform };
@@ -134,25 +146,25 @@ public sealed record QuorumSettings
     public string BaseImage { get => field ?? $"{OfficialImages}{ElasticsearchVersion}"; init; }
 
     /// <summary>
-    /// Base images that the embedded AWS can use, best first: the configured one, then those for tests without a registry.
+    /// The base images that the embedded AWS can use, in order of preference: the configured image, then the offline test images.
     /// </summary>
     public IReadOnlyList<string> BaseImages =>
         [BaseImage, $"{SecureTestImages}{ElasticsearchVersion}", $"{TestImages}{ElasticsearchVersion}"];
 
-    /// <summary>Prefix of Elastic's own images, for a base image that is not given.</summary>
+    /// <summary>The prefix of Elastic's official images, which are used when BaseImage is not set.</summary>
     public const string OfficialImages = "docker.elastic.co/elasticsearch/elasticsearch:";
 
-    /// <summary>Prefix of images for tests without a registry. Their Elasticsearch has no x-pack.</summary>
+    /// <summary>The prefix of the offline test images, which contain Elasticsearch without X-Pack.</summary>
     public const string TestImages = "quorum.test/elasticsearch:";
 
-    /// <summary>Prefix of the test images that have Elastic's security, so TLS and users.</summary>
+    /// <summary>The prefix of the test images that include Elastic's security features (TLS and users).</summary>
     internal const string SecureTestImages = "quorum.test/elasticsearch-security:";
 
     /// <summary><c>linux/amd64</c>, <c>linux/arm64</c>, or both: <c>linux/amd64+linux/arm64</c>.</summary>
     [Setting(Carry.Shape, "ImagePlatform"), AllowedValues("linux/amd64", "linux/arm64", "linux/amd64+linux/arm64")]
     public required string Platform { get; init => field = string.Join('+', value.Split('+').Order(StringComparer.Ordinal)); }
 
-    /// <summary><see cref="Platform"/>, one by one, in a fixed order.</summary>
+    /// <summary>The individual platforms in <see cref="Platform"/>, in a fixed order.</summary>
     public IReadOnlyList<string> Platforms => Platform.Split('+');
 
     internal static string PlatformOf(string type) => InstanceTypes.Find(type) is { Arm: true } ? "linux/arm64" : "linux/amd64";
@@ -161,7 +173,9 @@ public sealed record QuorumSettings
     [Setting(Carry.Address, "ClusterAccess"), AllowedValues("direct", "ssm")]
     public required string Access { get; init; }
 
-    /// <summary>File of session-manager-plugin; null for the one on PATH; <c>none</c> sends each request by RunCommand.</summary>
+    /// <summary>
+    /// The path of session-manager-plugin, or null to find it on PATH. With <c>none</c>, each request is sent through SSM Run Command.
+    /// </summary>
     [Setting(Carry.Never)]
     public string? SessionPlugin { get; init; }
 
@@ -169,7 +183,7 @@ public sealed record QuorumSettings
     [Setting(Carry.Shape, "ClusterSecurity"), AllowedValues("on", "off")]
     public string Security { get; init; } = "on";
 
-    /// <summary>Rollout rules switched off by name; recorded in the outcome.</summary>
+    /// <summary>The names of the roll's safety rules to skip. They are recorded in the stage's outcome.</summary>
     [Setting(Carry.Never)]
     public IReadOnlyList<string> SkipRules { get; init; } = [];
 
@@ -177,32 +191,40 @@ public sealed record QuorumSettings
     [Setting(Carry.Shape), Required]
     public bool WriteProbe { get; init; }
 
-    /// <summary>Whether a roll writes to indices of its own, to prove that no write is lost. Null: as <see cref="WriteProbe"/>.</summary>
+    /// <summary>
+    /// Whether a roll writes to test indices to prove that no write is lost. If null, the value of <see cref="WriteProbe"/> applies.
+    /// </summary>
     [Setting(Carry.Shape)]
     public bool? WriteProof { get; init; }
 
-    /// <summary>The applications have read the published CAs, so port 9200 may change to another one.</summary>
+    /// <summary>
+    /// Confirms that all applications have loaded the published CA certificates, so that port 9200 may switch to a certificate from a new
+    /// CA.
+    /// </summary>
     [Setting(Carry.Never)]
     public bool ClientsRestarted { get; init; }
 
-    /// <summary>The list of <see cref="KnownVersionsFile"/>, or the built-in one.</summary>
+    /// <summary>The known Elasticsearch versions, from <see cref="KnownVersionsFile"/> or from Quorum's built-in list.</summary>
     public KnownVersions KnownVersions { get; init; } = KnownVersions.Default;
 
     /// <summary>Names of known problems (images/known-versions.json) accepted for this run; recorded in the outcome.</summary>
     [Setting(Carry.Never)]
     public IReadOnlyList<string> AllowVersions { get; init; } = [];
 
-    /// <summary>Null for settings that a program has made.</summary>
+    /// <summary>The sources that the settings were read from. Null for settings that were created in code.</summary>
     internal SettingsOrigin? Origin { get; init; }
 
     internal Consent Consent => new(this);
 
     /// <summary>
-    /// Largest number of slots that a roll stops at once; null leaves it to the rules. Not a parameter: only tests on real nodes use it.
+    /// The maximum number of slots that a roll stops at once. If null, only the safety rules limit the number. This is not a build
+    /// parameter, because only tests on real nodes use it.
     /// </summary>
     public int? MaxSetSize { get; init; }
 
-    /// <summary>What <c>infra/</c> is told: the settings above that it shares, and the keys of <see cref="InfraOptions"/>.</summary>
+    /// <summary>
+    /// The configuration passed to the Pulumi program in <c>infra/</c>: the shared settings and the values of <see cref="InfraOptions"/>.
+    /// </summary>
     public InfraConfig Infra { get; init; } = new() { ClusterName = "", Region = "", AccountId = "" };
 
     public ProvisionOptions Provision { get; init; } = new();
@@ -211,22 +233,25 @@ public sealed record QuorumSettings
 
     public string ArtifactsFolder => Path.Combine(Root, "artifacts");
 
-    /// <summary>State of the embedded AWS of this checkout and profile.</summary>
+    /// <summary>The folder where the embedded AWS stores its state for this checkout and profile.</summary>
     public string LocalFolder => Path.Combine(Root, ".nuke", "temp", "local", Profile);
 
-    /// <summary>The embedded AWS's key, for AWS's own tools as <c>AWS_SHARED_CREDENTIALS_FILE</c>.</summary>
+    /// <summary>The credentials file of the embedded AWS. AWS tools can use it as <c>AWS_SHARED_CREDENTIALS_FILE</c>.</summary>
     public string LocalKeyFile => Path.Combine(LocalFolder, "credentials");
 
-    /// <summary>How a printed shell command calls the AWS CLI.</summary>
+    /// <summary>The command prefix that runs the AWS CLI in the shell commands that Quorum prints.</summary>
     internal string AwsCli => Cloud == CloudKind.Aws
         ? "aws"
         : $"NO_PROXY=127.0.0.1 AWS_SHARED_CREDENTIALS_FILE='{LocalKeyFile.Replace("'", @"'\''")}' "
             + $"aws --profile default --endpoint-url {LocalEndpoint}";
 
-    /// <summary>Folder that the embedded AWS's slots share instead of a bucket.</summary>
+    /// <summary>The shared folder that replaces the S3 snapshot bucket on the embedded AWS.</summary>
     public string LocalSnapshotFolder => Path.Combine(LocalFolder, "snapshots");
 
-    /// <summary>Has a folder for each backup bucket. All profiles share it, so that it outlives an embedded AWS.</summary>
+    /// <summary>
+    /// The folder for the embedded AWS's backups, with one subfolder per bucket. All profiles share it, so backups survive the deletion of
+    /// one profile's embedded AWS.
+    /// </summary>
     internal string LocalBackupFolder => Path.Combine(Root, ".nuke", "temp", "backups");
 
     public string LocalEndpoint => $"http://127.0.0.1:{LocalPort}";
@@ -240,13 +265,13 @@ public sealed record QuorumSettings
 /// <summary>How this run applies the infrastructure.</summary>
 public sealed record ProvisionOptions
 {
-    /// <summary>Reads the account's real state before planning, so that what somebody deleted by hand is made again.</summary>
+    /// <summary>Whether to refresh the stack's state before planning, so that manually deleted resources are recreated.</summary>
     public bool Refresh { get; init; } = true;
 
     /// <summary>Names of guarded resources that this run may replace or delete: the parameter <c>Allow</c>.</summary>
     public IReadOnlyList<string> Allow { get; init; } = [];
 
-    /// <summary>True when this run has only the deploy role's rights. The pipeline finds that out; nobody sets it.</summary>
+    /// <summary>Whether this run has only the deploy role's permissions. Quorum detects this automatically.</summary>
     public bool AsDeployRole { get; init; }
 }
 

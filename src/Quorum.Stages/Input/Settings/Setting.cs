@@ -8,9 +8,9 @@ using Quorum.Settings;
 namespace Quorum.Input.Settings;
 
 /// <summary>
-/// Fills a property of <see cref="QuorumSettings"/> from the parameter of the same name, or from the named one.
+/// Binds a property of <see cref="QuorumSettings"/> to a build parameter. By default, the parameter has the same name as the property.
 /// </summary>
-/// <param name="carry">Whether the commands that a run suggests repeat the parameter.</param>
+/// <param name="carry">Whether the parameter is repeated in the commands that Quorum suggests.</param>
 [AttributeUsage(AttributeTargets.Property)]
 internal sealed class SettingAttribute(Carry carry, string? parameter = null) : Attribute
 {
@@ -30,8 +30,8 @@ internal sealed record Setting(string Parameter, PropertyInfo Property, Carry Ca
     ];
 
     /// <summary>
-    /// The options of all settings, as they are typed. <c>--infra-options</c> is part of the address, because it names
-    /// the state backend and so the cluster.
+    /// The command-line options of all settings. <c>--infra-options</c> is one of the options that identify the cluster, because it can
+    /// select the state backend.
     /// </summary>
     public static IReadOnlyList<(string Name, Carry Carry)> Options { get; } =
     [
@@ -39,7 +39,7 @@ internal sealed record Setting(string Parameter, PropertyInfo Property, Carry Ca
         ($"--{InputProblem.Kebab(InfraOptions.Parameter)}", Carry.Address),
     ];
 
-    /// <summary>Describes a run that was started with these words.</summary>
+    /// <summary>Returns the invocation for a run that was started with the given command-line arguments.</summary>
     public static Invocation Run(string profile, IReadOnlyList<string> typed)
     {
         var switches = All.Zip(Options)
@@ -48,7 +48,7 @@ internal sealed record Setting(string Parameter, PropertyInfo Property, Carry Ca
         return new(profile, typed, Options) { Switches = [.. switches] };
     }
 
-    /// <summary>The infrastructure's key for this setting. It is null unless that key holds and checks it.</summary>
+    /// <summary>The infrastructure configuration key that stores and validates this setting, or null if there is none.</summary>
     public InfraConfigKey? Key { get; } =
         InfraConfigKeys.All.FirstOrDefault(key => key.Property.Name == Property.Name || key.Property.Name == Parameter);
 

@@ -3,22 +3,27 @@ using Quorum.Settings;
 
 namespace Quorum.Input.Settings;
 
-/// <summary>Where the settings of one run come from. Every copy of those settings shares it.</summary>
+/// <summary>Records where a run's settings came from. All copies of the settings share one instance.</summary>
 /// <param name="read">Turns an input into settings.</param>
 internal sealed class SettingsOrigin(BuildInput input, Func<BuildInput, QuorumSettings> read)
 {
-    /// <summary>The names of <c>--allow</c> that a guard has needed so far.</summary>
+    /// <summary>The values of <c>--allow</c> that a guard has needed so far.</summary>
     public HashSet<string> UsedConsent { get; } = [];
 
-    /// <summary>Returns the file that gives a parameter its value, or null when the run itself has it.</summary>
+    /// <summary>Returns the file that sets a parameter, or null if the value does not come from a file.</summary>
     public InputPlace? FileOf(string parameter) => FileOf(input.Of(parameter).FirstOrDefault(value => value.Text.Length > 0));
 
-    /// <summary>All names of <c>--allow</c> come from one source: the parameter, or else the strongest <c>allow=</c>.</summary>
+    /// <summary>
+    /// The file that sets <c>--allow</c>, or null. All its values come from one source: the Allow parameter if it is set, or else the
+    /// <c>allow=</c> option with the highest precedence.
+    /// </summary>
     public InputPlace? FileOfAllow => input.Text("Allow") is [_, ..]
         ? FileOf("Allow")
         : FileOf(input.Of(InfraOptions.Parameter).FirstOrDefault(HasAllow));
 
-    /// <summary>Returns the settings that the same command line gives with other parameter files, or null when those are refused.</summary>
+    /// <summary>
+    /// Returns the settings that the same command line produces with different parameters files, or null if those files are invalid.
+    /// </summary>
     /// <param name="readFile">Returns a file's text by its full path, or null.</param>
     public QuorumSettings? WithFiles(Func<string, string?> readFile)
     {

@@ -8,7 +8,7 @@ namespace Quorum.Settings;
 public static class SettingsReader
 {
     /// <param name="value">Returns a parameter's text by name; null when it is not set.</param>
-    /// <param name="check">Finds what only others can know to be wrong.</param>
+    /// <param name="check">Performs the caller's additional validation.</param>
     /// <exception cref="InputException">At least one value is missing or wrong; the message has a line for each.</exception>
     public static QuorumSettings Read(
         string root, string profile, Func<string, string?> value, Func<QuorumSettings, IEnumerable<InputProblem>>? check = null)
@@ -36,7 +36,8 @@ public static class SettingsReader
         var notNeeded = GroupDefault.Unused(settings.Infra).Select(unused => unused.Name).ToList();
         problems.RemoveAll(problem => problem.Value.Length == 0 && notNeeded.Contains(problem.Parameter));
 
-        // A value is reported once: an unreadable one not again as out of range. InfraOptions and NodeGroups hold many values.
+        // Report each parameter only once, so that an unparsable value is not also reported as out of range. InfraOptions and NodeGroups
+        // are exceptions, because they contain many values.
         foreach (var problem in SettingsValidator.Problems(settings))
             if (problem.Parameter is InfraOptions.Parameter or nameof(settings.NodeGroups)
                 || problems.All(told => told.Parameter != problem.Parameter))
@@ -45,7 +46,7 @@ public static class SettingsReader
         return problems.Count == 0 ? settings : throw new InputException(problems);
     }
 
-    /// <returns>The value, or null and what a readable text looks like.</returns>
+    /// <returns>The parsed value (null if the text is invalid), and a description of the expected format.</returns>
     private static (object? Value, string Right) Parse(ValueForm form, string text) => form.Type switch
     {
         var type when type == typeof(int) =>

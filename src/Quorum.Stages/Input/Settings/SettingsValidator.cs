@@ -7,7 +7,7 @@ using Quorum.Settings;
 
 namespace Quorum.Input.Settings;
 
-/// <summary>The rules that only the pipeline has. Those of the infrastructure stand in <see cref="InfraConfigValidator"/>.</summary>
+/// <summary>Validates the pipeline's settings. The rules for infrastructure settings are in <see cref="InfraConfigValidator"/>.</summary>
 internal static class SettingsValidator
 {
     private const string LocalAccount = "000000000000";
@@ -17,7 +17,7 @@ internal static class SettingsValidator
     private const string RepositoryUri =
         @"^(https?://)?([0-9]+\.dkr[.-]ecr[^/]*|public\.ecr\.aws/[^/]+|127\.0\.0\.1:[0-9]+)(/(?<name>[a-z0-9._/-]+))?";
 
-    /// <returns>Of several problems of one parameter, the most helpful comes first.</returns>
+    /// <returns>All problems. If a parameter has several problems, the most helpful one comes first.</returns>
     public static IEnumerable<InputProblem> Problems(QuorumSettings settings) => new[] { Repository(settings), Zones(settings) }
         .Concat(settings.Infra.Validate().Select(problem => ByParameter(problem, settings)))
         .Concat(Setting.All.Where(setting => setting.Key is null).Select(setting => Declared(setting, settings)))
@@ -41,7 +41,8 @@ internal static class SettingsValidator
     private static InputProblem? Zones(QuorumSettings settings)
     {
         const int zones = InfraConfigValidator.ZoneCount;
-        const string why = "one master-eligible node in each of three zones survives the loss of a zone; fewer cannot, more add none";
+        const string why = "a cluster needs a master-eligible node in each of three zones to survive the loss of a zone, "
+            + "and more zones add no protection";
         return settings.ZoneCount == zones
             ? null
             : new("ZoneCount", $"{settings.ZoneCount}", $"expected {zones}: {why}") { Instead = $"{zones}" };
@@ -50,12 +51,12 @@ internal static class SettingsValidator
     private static InputProblem? Region(QuorumSettings settings)
     {
         var region = settings.Region;
-        // Not EnumerableAllRegions: that also has every name that the SDK was ever asked for.
+        // EnumerableAllRegions is not used, because it also includes any unknown region name that was ever passed to the SDK.
         var known = typeof(RegionEndpoint).GetFields().Where(field => field.IsStatic).Select(field => field.GetValue(null))
             .OfType<RegionEndpoint>().Select(each => each.SystemName).Distinct().ToList();
         if (known.Contains(region) || region == settings.NewRegion) return null;
         var hint = TypedText.Nearest(region, known) is { } near ? $"; did you mean {near}?" : ".";
-        return new("DeployRegion", region, $"no known AWS region{hint} For one that AWS has just opened, add --new-region {region}");
+        return new("DeployRegion", region, $"not a known AWS region{hint} If AWS has just opened this region, add --new-region {region}");
     }
 
     private static InputProblem? Account(QuorumSettings settings) => settings is { OnThisMachine: false, AccountId: LocalAccount }
@@ -66,10 +67,10 @@ internal static class SettingsValidator
         : null;
 
     private static InputProblem? Security(QuorumSettings settings) => settings is { Cloud: CloudKind.Aws, Security: "off" }
-        ? new("ClusterSecurity", "off", "expected on: a cluster on AWS has TLS and passwords")
+        ? new("ClusterSecurity", "off", "expected on: a cluster on AWS must have TLS and passwords")
         : null;
 
-    // The URI is a valid name too: ECR would make a second repository of it.
+    // A repository's URI is also a valid repository name, so ECR would create a second repository instead of rejecting it.
     private static InputProblem? Repository(QuorumSettings settings)
     {
         if (Regex.Match(settings.RepositoryName, RepositoryUri) is not { Success: true } uri) return null;
@@ -85,7 +86,7 @@ internal static class SettingsValidator
         var (image, version) = (settings.BaseImage, settings.ElasticsearchVersion);
         var isVersion = Regex.IsMatch(version, Version);
         if (!isVersion) yield return new("ElasticsearchVersion", version, "expected major.minor.patch without leading zeros, e.g. 8.19.26");
-        // An image that follows the version is wrong only when the version is.
+        // The default base image is derived from the version, so it needs no separate check.
         if (image == QuorumSettings.OfficialImages + version) yield break;
         var colon = image.LastIndexOf(':');
         var tag = colon > image.LastIndexOf('/') ? image[(colon + 1)..] : "";
@@ -94,7 +95,7 @@ internal static class SettingsValidator
                 "BaseImage", image, "expected repository:tag without a digest (the digest is kept in images/elasticsearch/base.lock.json)");
         else if (isVersion && tag != version)
             yield return new(
-                "BaseImage", image, $"expected the tag {version}, like ElasticsearchVersion; or leave it out, for Elastic's own image");
+                "BaseImage", image, $"expected the tag {version}, to match ElasticsearchVersion; or omit BaseImage to use Elastic's image");
     }
 
     // A Graviton instance cannot run an amd64 image: ECS would place the task and the container would die with "exec format error".
@@ -128,5 +129,5 @@ internal static class SettingsValidator
         select new InputProblem(
             nameof(settings.NodeGroups),
             $"{each.Name}.Roles={role}",
-            $"expected a role that Elasticsearch {settings.ElasticsearchVersion} knows; this one needs {NodeRole.Since(role)}");
+            $"expected a role that Elasticsearch {settings.ElasticsearchVersion} knows; this role needs version {NodeRole.Since(role)}");
 }

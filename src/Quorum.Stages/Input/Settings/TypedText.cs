@@ -4,12 +4,14 @@ using Quorum.Input.Settings;
 
 namespace Quorum.Settings;
 
-/// <summary>Names and values as people type and paste them.</summary>
+/// <summary>Cleans up and matches the names and values that users type or paste.</summary>
 public static class TypedText
 {
     private const int MostTypos = 2;
 
-    /// <summary>Refuses a value that is none of the choices, and suggests one that is a typo or two away.</summary>
+    /// <summary>
+    /// Returns the error for a value that is not one of the choices. The error suggests a choice that differs by at most two characters.
+    /// </summary>
     public static InputProblem OneOf(string parameter, string value, IReadOnlyList<string> choices) =>
         new(parameter, value, $"expected one of {Words.List(choices)}")
         {
@@ -45,7 +47,7 @@ public static class TypedText
         return [.. text.Split(separators).Select(Trim).Where(item => item.Length > 0)];
     }
 
-    /// <returns>Null when the text says neither yes nor no.</returns>
+    /// <returns>The Boolean value, or null if the text is not a known spelling of true or false.</returns>
     internal static bool? Truth(string text) => text.ToLowerInvariant() switch
     {
         "true" or "yes" or "on" or "1" => true,
@@ -53,7 +55,9 @@ public static class TypedText
         _ => null,
     };
 
-    /// <summary>Matches a hyphen, and what a word processor or a chat program makes of one.</summary>
+    /// <summary>
+    /// Returns true for a hyphen, and for the typographic dashes that word processors and chat programs substitute for it.
+    /// </summary>
     internal static bool IsDash(char ch) =>
         ch == '\u2212' || char.GetUnicodeCategory(ch) == UnicodeCategory.DashPunctuation;
 

@@ -3,7 +3,7 @@ using System.Reflection;
 
 namespace Quorum.Settings;
 
-/// <summary>Which values a parameter or a key takes.</summary>
+/// <summary>The type and the allowed values of a parameter or an option.</summary>
 /// <param name="Choices">Null when the values cannot be listed.</param>
 public sealed record ValueForm(Type Type, IReadOnlyList<string>? Choices = null, (int Min, int Max)? Range = null)
 {

@@ -21,9 +21,8 @@ internal sealed partial class Findings(string folder = "images/elasticsearch")
     public void Warn(string file, int? line, string problem, Remedy remedy) =>
         _warnings.Add(Text(file, line, problem, remedy));
 
-    /// <exception cref="StageException">
-    /// Something was refused. The message lists the warnings too, so that one edit can fix everything.
-    /// </exception>
+    /// <exception cref="StageException">There is at least one error. The message also lists the warnings, so that the user can fix
+    /// everything at once.</exception>
     public void Require()
     {
         if (_refusals.Count == 0) return;

@@ -10,7 +10,7 @@ internal sealed record TextFile(string Path, string Text)
 
     public IEnumerable<(int Number, string Text)> Lines => Text.Split('\n').Select((line, index) => (index + 1, line));
 
-    /// <returns>Null when the file is refused.</returns>
+    /// <returns>Null if the file is too large or is not UTF-8.</returns>
     public static TextFile? Read(string path, byte[] bytes, Findings findings, int maxBytes = MaxBytes)
     {
         if (bytes.Length > maxBytes)
@@ -31,7 +31,7 @@ internal sealed record TextFile(string Path, string Text)
         return new(path, text.Replace("\r\n", "\n").Replace('\r', '\n'));
     }
 
-    /// <summary>Removes the byte order mark, which Java and the kernel take for a part of the first line.</summary>
+    /// <summary>Removes the byte order mark, because Java and the kernel would treat it as part of the first line.</summary>
     public static byte[] WithoutMark(byte[] bytes) =>
         bytes.AsSpan().StartsWith(Encoding.UTF8.Preamble) ? bytes[Encoding.UTF8.Preamble.Length..] : bytes;
 

@@ -11,8 +11,8 @@ internal readonly record struct Utf8Check(int? ZeroLine, (int Line, byte Value)?
     private const int BlockBytes = 4096;
 
     /// <summary>
-    /// The line and what is wrong on it, or null for valid text. A NUL byte takes precedence, because Windows
-    /// PowerShell's >> appends UTF-16 to a UTF-8 file.
+    /// The line and description of the encoding error, or null for valid text. A NUL byte is reported first, because it usually means that
+    /// Windows PowerShell's >> operator appended UTF-16 to a UTF-8 file.
     /// </summary>
     public (int Line, string Problem)? Problem
     {

@@ -10,7 +10,7 @@ internal static partial class YamlSyntax
     public const string Form =
         "write name: value, with a space after the colon; indent with spaces; put values such as * in quotes";
 
-    /// <returns>A parser that reads to the end without an error; null when the file is refused.</returns>
+    /// <returns>A parser for the validated text, or null if the file is not valid YAML.</returns>
     public static Parser? Open(TextFile file, Findings findings)
     {
         var firstError = FirstError(file.Text);
@@ -35,13 +35,13 @@ internal static partial class YamlSyntax
     private static string IndentEnclosedValues(string text) =>
         EnclosedValue().Replace(text, found => found.Value.Replace("\n", $"\n{found.Groups["indent"]}  "));
 
-    // The parser blames the wrong line for a tab or a non-breaking space, so they are searched for here.
+    // YamlDotNet reports the wrong line for a misplaced tab or non-breaking space, so this method finds the correct line.
     private static (long Line, string Problem)? FirstWrongSpace(TextFile file)
     {
         foreach (var (number, text) in file.Lines)
         {
             if (WrongSpace().IsMatch(text))
-                return (number, "a tab or a non-breaking space stands where a space belongs");
+                return (number, "a tab or a non-breaking space is used instead of a normal space");
         }
 
         return null;
@@ -74,11 +74,11 @@ internal static partial class YamlSyntax
         }
         catch (ArgumentException)
         {
-            return (parser.Current?.Start.Line ?? 1, @"a \u escape is half a character");
+            return (parser.Current?.Start.Line ?? 1, @"a \u escape is only half of a surrogate pair");
         }
         catch (InvalidOperationException)
         {
-            return (parser.Current?.Start.Line ?? 1, "a bracket may not be closed");
+            return (parser.Current?.Start.Line ?? 1, "a closing bracket may be missing");
         }
     }
 
