@@ -19,6 +19,6 @@ internal sealed record LogsCommand(string? LogsOf) : View
 
         foreach (var line in lines)
             run.Output.Print(Redaction.Shared.Apply($"{line.At:HH:mm:ss.fff} {line.Slot} {line.Text}"));
-        if (lines.Count == 0) run.Output.Say("nothing was written within the last hour");
+        if (lines.Count == 0) run.Output.Say("no log lines were written within the last hour");
     }
 }

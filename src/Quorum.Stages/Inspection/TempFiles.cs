@@ -2,7 +2,7 @@ using Quorum.Settings;
 
 namespace Quorum.Inspection;
 
-/// <summary>Writes the files below <c>.nuke/temp</c> that a person's own tools need while a port is open.</summary>
+/// <summary>Writes the files under <c>.nuke/temp</c> that the user's own tools need while a port is forwarded.</summary>
 internal static class TempFiles
 {
     public static string PathOf(QuorumSettings settings, string name)
@@ -19,7 +19,7 @@ internal static class TempFiles
         var options = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write };
         if (!OperatingSystem.IsWindows()) options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
-        // An existing file would keep its rights when it is written over.
+        // Overwriting an existing file would keep its old permissions.
         File.Delete(file);
         await using var writer = new StreamWriter(new FileStream(file, options));
         await writer.WriteAsync(text.AsMemory(), cancellation);

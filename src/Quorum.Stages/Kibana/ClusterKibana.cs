@@ -13,7 +13,7 @@ using Quorum.Stack.Graph;
 
 namespace Quorum.Kibana;
 
-/// <summary>A cluster's Kibana. It changes only after the nodes have, and it never touches them.</summary>
+/// <summary>Manages a cluster's Kibana. Kibana is updated after the Elasticsearch nodes, which this class never changes.</summary>
 internal sealed class ClusterKibana(StageContext context, ProvisionedCluster cluster)
 {
     private const string Allocation = "cluster.routing.allocation.enable";
@@ -25,8 +25,8 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
     private KibanaAddress Address => new(context.Aws, cluster.Infra, Service, context.Clock);
 
     /// <summary>
-    /// Checks before the roll that Kibana can use the team's secrets and get its first token. The token is made after
-    /// the roll, and only a tunnel can carry it.
+    /// Checks before the roll that Kibana can use the team's secrets and get its first service token. The token is created after the roll,
+    /// and can only be sent through a Session Manager tunnel.
     /// </summary>
     /// <exception cref="StageException">Kibana needs a token, and there is no tunnel.</exception>
     public async Task RequireWayAsync(CancellationToken cancellation)
@@ -49,13 +49,13 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
         if (why is null) return;
 
         throw new StageException(
-            $"No slot was touched, because Kibana needs a tunnel for its service token: {why}.",
-            $"use {SessionPlugin.Name} {SessionPlugin.Supported} or newer, then {Advice.Again}\n"
+            $"No slot was touched, because Quorum needs a tunnel to create Kibana's service token: {why}.",
+            $"use {SessionPlugin.Name} {SessionPlugin.Supported} or newer, then run {Advice.Again}\n"
                 + $"see {Advice.Docs("access")}");
     }
 
-    /// <summary>Brings Kibana to this task, with working secrets and the present CAs.</summary>
-    /// <exception cref="UndoneException">It may not start yet, or does not become healthy.</exception>
+    /// <summary>Deploys this Kibana task with valid secrets and the current CAs.</summary>
+    /// <exception cref="UndoneException">The cluster is not ready for Kibana, or Kibana does not become healthy.</exception>
     public Task<StageOutcome> DeployAsync(
         KibanaTask task, IProgress<StageProgress> progress, CancellationToken cancellation) =>
         UndoneException.OnFailureAsync("Kibana is not deployed", BringToAsync(task, progress, cancellation));
@@ -114,7 +114,7 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
         {
             await RequireReadyAsync(version, cancellation);
 
-            // Two versions side by side can lose saved objects.
+            // Running two Kibana versions at the same time can lose saved objects.
             if (before.Left.Any())
                 progress.Report(new(KibanaComponent.Name, "stopping", Detail: before.Runs?.Version ?? ""));
             await Service.StopAsync(cancellation);
@@ -126,8 +126,7 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
     }
 
     /// <summary>
-    /// Redeploys Kibana with its present image, after its secrets or the CAs have changed. It does nothing when
-    /// Kibana is not deployed.
+    /// Redeploys Kibana with its current image after its secrets or the CAs have changed. Does nothing if Kibana is not deployed.
     /// </summary>
     public async Task RenewAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
     {
@@ -135,10 +134,7 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
         if (seen.Runs is not null) await BringToAsync(seen.Runs, progress, cancellation);
     }
 
-    /// <summary>
-    /// Adds a service token. Kibana takes it at the next <see cref="RenewAsync"/>, and uses the former one until
-    /// then.
-    /// </summary>
+    /// <summary>Adds a service token. Kibana keeps using the previous token until the next <see cref="RenewAsync"/>.</summary>
     public async Task AddTokenAsync(CancellationToken cancellation)
     {
         var secrets = await SecretsAsync(cancellation);
@@ -163,21 +159,21 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
 
         var finding = Judge(seen, version);
         return CheckResult.Of(
-            KibanaComponent.Name, $"{KibanaService.Logs} tells why; {Advice.Deploy} starts it again", [finding]);
+            KibanaComponent.Name, $"to see the cause, run {KibanaService.Logs}; to restart Kibana, run {Advice.Deploy}", [finding]);
     }
 
-    /// <summary>Says what a deployment would do to Kibana. It changes nothing.</summary>
+    /// <summary>Describes what a deployment would do to Kibana, without changing anything.</summary>
     /// <param name="cluster">Null when nothing is provisioned.</param>
-    /// <returns>Null when it would do nothing.</returns>
+    /// <returns>Null when the deployment would not change Kibana.</returns>
     public static async Task<string?> PlanAsync(
         StageContext context, ProvisionedCluster? cluster, PlannedImage build, CancellationToken cancellation)
     {
         var seen = cluster?.Kibana is { } kibana ? await kibana.Service.ReadAsync(cancellation) : null;
         var version = context.Settings.ElasticsearchVersion;
         if (build.Kibana is null)
-            return seen is null ? null : "stop it and remove its service; its indices and keys stay";
+            return seen is null ? null : "stop Kibana and remove its service; its indices and keys are kept";
 
-        // The role that plans has no right on Kibana's repository until Kibana is deployed.
+        // The role that runs Plan has no permission to read Kibana's ECR repository until Kibana is deployed.
         if (seen?.Runs is not { } runs) return $"start {version} after the roll";
 
         var (_, digest) = await build.Kibana.LookAsync(cancellation);
@@ -185,23 +181,22 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
             return $"after the snapshot and the roll, stop {runs.Version}, then start {version}";
 
         if (runs.Image.Split('@')[^1] != digest)
-            return "after the roll, start a task with the new image, then stop the former one";
+            return "after the roll, start a task with the new image, then stop the old task";
 
         if (runs.MemoryGiB != context.Settings.Infra.KibanaMemory)
-            return $"start a task with {context.Settings.Infra.KibanaMemory} GiB, then stop the one with {runs.MemoryGiB} GiB";
+            return $"start a task with {context.Settings.Infra.KibanaMemory} GiB, then stop the old task with {runs.MemoryGiB} GiB";
 
         var running = cluster!.Kibana!;
         if (await running.HaveSecretsChangedAsync(runs, cancellation))
-            return "after the roll, start a task with the changed secrets, then stop the former one";
+            return "after the roll, start a task with the changed secrets, then stop the old task";
 
         var place = running.Place;
         var keepsAddress = place.HasAddressOf(context.Settings.Infra) && runs.IsAt(place) && place.TargetGroups.All(seen.HasJoined);
-        if (!keepsAddress) return "start a task for the changed address, then stop the former one";
+        if (!keepsAddress) return "start a task for the changed address, then stop the old task";
 
         var getsNewZone = context.Settings.Infra.Zones.Except(cluster!.Infra.Zones).Any();
-        if (getsNewZone || !seen.HasSubnetsOf(place)) return "after the roll, start a task in the new subnets, then stop the former one";
-
-        return seen.Trouble is { } trouble ? $"start it again after the roll: {trouble}" : null;
+        if (getsNewZone || !seen.HasSubnetsOf(place)) return "after the roll, start a task in the new subnets, then stop the old task";
+        return seen.Trouble is { } trouble ? $"restart Kibana after the roll, because {trouble}" : null;
     }
 
     private async Task<bool> HaveSecretsChangedAsync(KibanaTask running, CancellationToken cancellation)
@@ -213,7 +208,7 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
         }
         catch (StageException error) when (error.InnerException is RefusedPortException)
         {
-            // The nightly role may not list Kibana's parameters, because the same call can read them.
+            // The nightly role is not allowed to list Kibana's SSM parameters, because that API call can also read their values.
             return false;
         }
     }
@@ -224,10 +219,10 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
     private static Smoke.Finding Judge(KibanaState seen, string version)
     {
         if (seen.Trouble is { } trouble) return Smoke.Finding.Fail(trouble);
-        if (seen.Runs?.Version != version) return Smoke.Finding.Fail($"it runs {seen.Runs?.Version}, not {version}");
+        if (seen.Runs?.Version != version) return Smoke.Finding.Fail($"Kibana runs version {seen.Runs?.Version}, not {version}");
 
         var groups = seen.Runs.TargetGroups.Where(seen.HasJoined).Select(TargetGroupReader.NameOf).ToList();
-        return Smoke.Finding.Pass(groups is [] ? $"{seen}" : $"{seen}, also as a target of {Words.List(groups)}");
+        return Smoke.Finding.Pass(groups is [] ? $"{seen}" : $"{seen}, and passes the load balancer health check of {Words.List(groups)}");
     }
 
     private async Task RequireReadyAsync(string version, CancellationToken cancellation)
@@ -239,17 +234,17 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
         var behind = cluster.Infra.Slots.Select(slot => slot.Name).Except(ready).ToList();
         if (behind.Count > 0)
             throw new StageException(
-                $"Kibana {version} was not started: it needs that version on every node, "
-                    + $"and {Words.List(behind)} lack it.",
-                $"{Advice.Status} shows the nodes; {Advice.Deploy} finishes the roll");
+                $"Kibana {version} was not started: every node must run Elasticsearch {version} or newer. "
+                    + $"These nodes are older or missing: {Words.List(behind)}.",
+                $"to see the nodes, run {Advice.Status}; to finish the roll, run {Advice.Deploy}");
 
         var settings = await client.SettingsAsync(cancellation);
         var allocation = settings.Given(Allocation);
         if (allocation is not (null or "all"))
             throw new StageException(
-                $"Kibana {version} was not started: its migration would wait for ever, "
+                $"Kibana {version} was not started: its saved object migration would never finish, "
                     + $"because {Allocation} is {allocation}.",
-                $"{Advice.Status} shows how to clear the setting; then {Advice.Again}");
+                $"clear the setting as shown by {Advice.Status}; then run {Advice.Again}");
     }
 
     private async Task<KibanaSecrets> SecretsAsync(CancellationToken cancellation)

@@ -8,10 +8,10 @@ using Quorum.Stack.Graph;
 
 namespace Quorum.Kibana;
 
-/// <summary>Checks the way from the load balancers to Kibana, and tells people where it is.</summary>
+/// <summary>Checks that the load balancers can reach Kibana, and reports Kibana's address to the user.</summary>
 internal sealed class KibanaAddress(AwsClients aws, InfraOutputs infra, KibanaService service, IClock clock)
 {
-    /// <summary>A target that failed its checks while Kibana started must pass several in a row.</summary>
+    /// <summary>The limit is long because a target that failed health checks during startup must then pass several in a row.</summary>
     private static readonly TimeSpan HealthLimit = TimeSpan.FromMinutes(10);
 
     private static readonly Func<int, TimeSpan> Pauses = Wait.Growing(TimeSpan.FromMilliseconds(500), TimeSpan.FromSeconds(10));
@@ -22,15 +22,18 @@ internal sealed class KibanaAddress(AwsClients aws, InfraOutputs infra, KibanaSe
     {
         get
         {
-            if (Place.TeamsTargetGroup is null) return $"{Advice.Deploy} puts back Kibana's load balancer and its rules";
-
-            return $"give your load balancer the security group {infra.ClientSecurityGroupId} and the cluster's three zones, "
-                + $"and let it check {KibanaBalancer.HealthPath} for {KibanaBalancer.HealthCodes}; then {Advice.Deploy}";
+            if (Place.TeamsTargetGroup is null) return $"to restore Kibana's load balancer and its rules, run {Advice.Deploy}";
+            return $"give your load balancer the security group {infra.ClientSecurityGroupId}, enable the cluster's three zones on it, "
+                + $"and set its health check path to {KibanaBalancer.HealthPath} with success codes {KibanaBalancer.HealthCodes}; "
+                + $"then run {Advice.Deploy}";
         }
     }
 
-    /// <summary>Checks a team's group before Kibana joins it. A later flaw must not keep the nodes from being rolled.</summary>
-    /// <exception cref="StageException">Kibana could not serve there.</exception>
+    /// <summary>
+    /// Validates the team's own target group before Kibana joins it. Once Kibana has joined, the check is skipped so that it cannot block a
+    /// roll.
+    /// </summary>
+    /// <exception cref="StageException">Kibana could not serve requests in the target group.</exception>
     public async Task RequireFitAsync(CancellationToken cancellation)
     {
         if (Place.TeamsTargetGroup is not { } group) return;
@@ -44,11 +47,13 @@ internal sealed class KibanaAddress(AwsClients aws, InfraOutputs infra, KibanaSe
         throw new StageException(
             $"No slot was touched, because Kibana cannot join the target group {TargetGroupReader.NameOf(group)}: "
                 + $"{string.Join("; ", flaws)}.",
-            $"correct the group, or kibanaTargetGroup in InfraOptions; then {Advice.Again}");
+            $"correct the target group, or change \"kibanaTargetGroup\" in InfraOptions; then run {Advice.Again}");
     }
 
-    /// <summary>Looks only at the groups of the deployed revision, because the stack may be ahead of it.</summary>
-    /// <returns>Null when each of them calls Kibana's task healthy.</returns>
+    /// <summary>
+    /// Checks Kibana's health in the deployed revision's target groups. The stack may already list newer groups, which are ignored.
+    /// </summary>
+    /// <returns>Null when every target group reports Kibana's task as healthy.</returns>
     public async Task<string?> TroubleAsync(KibanaState seen, CancellationToken cancellation)
     {
         foreach (var group in Place.TargetGroups.Intersect(seen.Runs?.TargetGroups ?? []))
@@ -72,7 +77,7 @@ internal sealed class KibanaAddress(AwsClients aws, InfraOutputs infra, KibanaSe
             if (trouble is null) return;
         }
 
-        throw new StageException($"Kibana runs, but {trouble}. Elasticsearch stays as it is.", Cure);
+        throw new StageException($"Kibana is running, but {trouble}. Elasticsearch is not affected.", Cure);
     }
 
     public async Task<StageOutcome> TellAsync(StageOutcome outcome, QuorumSettings settings, CancellationToken cancellation)
@@ -81,7 +86,7 @@ internal sealed class KibanaAddress(AwsClients aws, InfraOutputs infra, KibanaSe
         if (Place.TargetGroups is not [var group, ..]) return outcome;
 
         var address = Place.Url ?? $"the load balancer of the target group {TargetGroupReader.NameOf(group)}";
-        var dns = Place.BalancerDnsName is null ? "" : $", which your DNS must point to {Place.BalancerDnsName}";
+        var dns = Place.BalancerDnsName is null ? "" : $" (in your DNS, point this host name to {Place.BalancerDnsName})";
         outcome = outcome.With([new("address", address)]).Advising($"Kibana is at {address}{dns}");
         if (settings.Cloud != CloudKind.Local) return outcome;
 
@@ -92,9 +97,10 @@ internal sealed class KibanaAddress(AwsClients aws, InfraOutputs infra, KibanaSe
     private string? Warning(QuorumSettings settings) => Place switch
     {
         { Host: not null, TargetGroups: [] } =>
-            $"Quorum leads nobody from {Place.Host} to Kibana: that takes kibanaCertificate or kibanaTargetGroup",
+            $"Quorum does not route {Place.Host} to Kibana: set \"kibanaCertificate\" or \"kibanaTargetGroup\" in InfraOptions",
         { TargetGroup: not null } when settings.Infra.KibanaCidrs is [] =>
-            $"only the security group clients reaches {Place.Host}: name your people's networks in kibanaCidrs",
+            $"only members of the clients security group can reach {Place.Host}: "
+                + "add your users' networks to \"kibanaCidrs\" in InfraOptions",
         _ => null,
     };
 }

@@ -9,7 +9,7 @@ using Quorum.Settings;
 
 namespace Quorum.Kibana;
 
-/// <summary>Opens Kibana on 127.0.0.1 until Ctrl+C. People log in to it themselves.</summary>
+/// <summary>Forwards a port on 127.0.0.1 to Kibana until Ctrl+C. Users still have to log in to Kibana.</summary>
 internal sealed record KibanaCommand(string? ConnectPort, string? ConnectAs) : Command
 {
     public override Effect Effect => Effect.Reads;
@@ -34,7 +34,7 @@ internal sealed record KibanaCommand(string? ConnectPort, string? ConnectAs) : C
         {
             run.Output.Say($"Kibana {seen.Runs?.Version} is open at http://127.0.0.1:{port}");
             SayHowToLogIn(run, loginFile);
-            run.Output.Say("Ctrl+C ends it.");
+            run.Output.Say("Press Ctrl+C to close the port.");
             await forwarded.RunAsync(run.Cancellation);
         }
         finally
@@ -50,11 +50,11 @@ internal sealed record KibanaCommand(string? ConnectPort, string? ConnectAs) : C
 
     private static StageException HasNoKibana(QuorumSettings settings)
     {
-        Remedy addIt = $"add \"Kibana\": true to {ParameterFile.NameOf(settings.Profile)}, then {Advice.DeployNewOption}";
+        Remedy addIt = $"add \"Kibana\": true to {ParameterFile.NameOf(settings.Profile)}, then run {Advice.DeployNewOption}";
         return new($"{settings.ClusterName} has no Kibana.", settings.Kibana ? Advice.Deploy : addIt);
     }
 
-    /// <returns>The file's path, or null when no login was asked for or the cluster has no security.</returns>
+    /// <returns>The file's path, or null when no login was requested or the cluster has security disabled.</returns>
     private async Task<string?> WriteLoginAsync(CommandRun run, ProvisionedCluster cluster)
     {
         var login = ConnectAs is null ? null : await new CurlClient(cluster).LoginAsync(ConnectAs, run.Cancellation);
@@ -70,6 +70,6 @@ internal sealed record KibanaCommand(string? ConnectPort, string? ConnectAs) : C
             run.Output.Say(
                 $"The user and password of {ConnectAs} are in {Path.GetRelativePath(run.Settings.Root, file)}");
         else if (ConnectAs is null)
-            run.Output.Say($"For a login: {Advice.Again.With("--connect-as", "elastic")}, or the name of a Reader");
+            run.Output.Say($"For a login, connect as elastic or as a Reader, for example: {Advice.Again.With("--connect-as", "elastic")}");
     }
 }

@@ -6,10 +6,12 @@ using Quorum.Pipeline;
 
 namespace Quorum.Kibana;
 
-/// <summary>Makes connections to Kibana's task, and follows it to a new address when it is replaced.</summary>
+/// <summary>Opens connections to Kibana's task, and switches to the new address when ECS replaces the task.</summary>
 internal sealed class KibanaDialer(StageContext context, KibanaService service, bool throughSsm)
 {
-    /// <summary>A page opens many connections at once, and ECS is not asked for the address each time.</summary>
+    /// <summary>
+    /// How long the task's address is cached. A web page opens many connections at once, which should share one ECS request.
+    /// </summary>
     private static readonly TimeSpan AddressIsKept = TimeSpan.FromSeconds(1);
 
     private Task<KibanaState> _seen = null!;
@@ -23,7 +25,7 @@ internal sealed class KibanaDialer(StageContext context, KibanaService service, 
         if (seen.Address is null)
         {
             throw new StageException(
-                $"Kibana cannot be opened: {seen}.", $"{KibanaService.Logs} tells why; {Advice.Deploy} starts it");
+                $"Kibana cannot be opened: {seen}.", $"to see the cause, run {KibanaService.Logs}; to start Kibana, run {Advice.Deploy}");
         }
 
         if (throughSsm) await RequireTunnelAsync(seen.Address, cancellation);
@@ -39,7 +41,7 @@ internal sealed class KibanaDialer(StageContext context, KibanaService service, 
         }
         catch (Exception failure) when (failure is StageException or SocketException)
         {
-            // The task may have been replaced just now, so ECS is asked again.
+            // The task may have just been replaced, so read its address from ECS again.
         }
 
         Look(cancellation);
@@ -61,7 +63,7 @@ internal sealed class KibanaDialer(StageContext context, KibanaService service, 
 
     private async Task<Stream> DialAsync(KibanaState seen, CancellationToken cancellation)
     {
-        var address = seen.Address ?? throw new IOException($"Kibana does not answer: {seen}");
+        var address = seen.Address ?? throw new IOException($"Kibana does not respond: {seen}");
         if (throughSsm) return await context.Tunnels.ConnectAsync(address, cancellation);
 
         var network = EmbeddedNetwork.Of(context.Settings);
@@ -72,7 +74,7 @@ internal sealed class KibanaDialer(StageContext context, KibanaService service, 
         return client.GetStream();
     }
 
-    // RunCommand takes seconds for each request, which no browser can work with.
+    // A tunnel is required because RunCommand takes seconds for each request, which is too slow for a browser.
     private async Task RequireTunnelAsync(string address, CancellationToken cancellation)
     {
         try

@@ -2,12 +2,12 @@ using Quorum.Pipeline;
 
 namespace Quorum.Kibana;
 
-/// <summary>Gives a cluster its Kibana.</summary>
+/// <summary>Adds the Kibana property to a provisioned cluster.</summary>
 internal static class KibanaExtensions
 {
     extension(ProvisionedCluster cluster)
     {
-        /// <summary>Null when the cluster has none.</summary>
+        /// <summary>Null when the cluster has no Kibana.</summary>
         public ClusterKibana? Kibana => cluster.Infra.Kibana is null ? null : new(cluster.Context, cluster);
     }
 }

@@ -8,12 +8,12 @@ using Quorum.Secrets;
 namespace Quorum.Kibana;
 
 /// <summary>
-/// What people store for Kibana in SSM: a parameter for each secret setting, and the keys that they may copy from
-/// another cluster. It holds names and versions, never values: those go from SSM into the container.
+/// The names and versions of the SSM parameters that users store for Kibana: secret settings, and encryption keys that may be copied from
+/// another cluster. The values go directly from SSM into the container.
 /// </summary>
 internal sealed class KibanaKeystore
 {
-    /// <summary>The entry point turns each variable with this prefix into a setting.</summary>
+    /// <summary>The container's entry point turns each environment variable with this prefix into a Kibana setting.</summary>
     private const string VariablePrefix = "QUORUM_KEYSTORE_";
 
     private KibanaKeystore(Dictionary<string, string> variables, string fingerprint)
@@ -22,20 +22,20 @@ internal sealed class KibanaKeystore
         Fingerprint = fingerprint;
     }
 
-    /// <summary>The parameter of each of the team's secret variables.</summary>
+    /// <summary>Maps the environment variable of each of the team's secrets to its SSM parameter.</summary>
     public IReadOnlyDictionary<string, string> Variables { get; }
 
-    /// <summary>Changes with each value, which gives the task a new revision and so a restart.</summary>
+    /// <summary>Changes whenever a secret changes. This creates a new task definition revision, which restarts Kibana.</summary>
     public string Fingerprint { get; }
 
-    /// <exception cref="StageException">A parameter is not named after a setting that a team may choose.</exception>
+    /// <exception cref="StageException">A parameter's name is not a Kibana setting that a team is allowed to set.</exception>
     public static async Task<KibanaKeystore> ReadAsync(
         SecretStore store, SecretNames names, CancellationToken cancellation)
     {
         var folder = $"{names.Path}/{KibanaComponent.Name}";
         var keystore = $"{names.Path}/{ImageKind.Kibana.Keystore}/";
 
-        // A token has a new name each time, so it needs no version.
+        // Each service token gets a new parameter name, so the versions of tokens need not be tracked.
         var stored = await new KeystoreRemovals(store, names).RemainingAsync(folder, cancellation);
         var versions = stored
             .Where(each => !each.Key.StartsWith($"{folder}/tokens/", StringComparison.Ordinal))
@@ -56,12 +56,12 @@ internal sealed class KibanaKeystore
     {
         var problems =
             from setting in settings
-            let why = setting.Contains('/') ? "a setting has dots in its name" : KibanaSettings.WhyQuorums(setting)
+            let why = setting.Contains('/') ? "a setting's name must use dots, not slashes" : KibanaSettings.WhyQuorums(setting)
             where why is not null
             select $"Kibana cannot use the SSM parameter {keystore}{setting}: {why}.";
         if (!problems.Any()) return;
 
         throw new StageException(
-            string.Join('\n', problems), $"delete it with aws ssm delete-parameter --name NAME, then {Advice.Again}");
+            string.Join('\n', problems), $"delete the parameter with aws ssm delete-parameter --name NAME, then run {Advice.Again}");
     }
 }

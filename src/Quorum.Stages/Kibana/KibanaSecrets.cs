@@ -7,18 +7,17 @@ using Quorum.Secrets;
 namespace Quorum.Kibana;
 
 /// <summary>
-/// Keeps Kibana's three encryption keys and its service token. A token has the same name in the cluster and in SSM, and
-/// no name is used twice. So a token that is in both places works, and the next run can tidy up after a run that ended
-/// at any point.
+/// Manages Kibana's three encryption keys and its service token. A token has the same name in the cluster and in SSM, and names are never
+/// reused. A token that exists in both places is therefore valid, and the next run can clean up after an interrupted run.
 /// </summary>
-/// <param name="superuser">Null when the cluster has no security.</param>
+/// <param name="superuser">Null when the cluster has security disabled.</param>
 internal sealed class KibanaSecrets(SecretStore store, SecretNames names, ElasticsearchClient? superuser, IClock clock)
 {
     private const string TokenPrefix = "quorum-";
 
     /// <summary>
-    /// Maps each variable that the entry point reads to its key's parameter. The keys never change, because what they
-    /// have encrypted is lost without them.
+    /// Maps each encryption key's environment variable to its SSM parameter. The keys are never rotated, because the data that they
+    /// encrypted would become unreadable.
     /// </summary>
     private static readonly Dictionary<string, string> Keys = new()
     {
@@ -32,7 +31,7 @@ internal sealed class KibanaSecrets(SecretStore store, SecretNames names, Elasti
     private string Tokens => $"{Folder}/tokens";
 
     /// <summary>Creates the keys and the token that are missing.</summary>
-    /// <returns>The parameter of each of the task's secret variables.</returns>
+    /// <returns>The SSM parameter for each of the task's secret environment variables.</returns>
     public async Task<IReadOnlyDictionary<string, string>> EnsureAsync(CancellationToken cancellation)
     {
         var stored = await store.NamesAsync(Folder, cancellation);
@@ -49,17 +48,17 @@ internal sealed class KibanaSecrets(SecretStore store, SecretNames names, Elasti
         return parameters;
     }
 
-    /// <summary>Creates a service token. The former token works until <see cref="RetireAsync"/>.</summary>
+    /// <summary>Creates a service token. The previous token stays valid until <see cref="RetireAsync"/>.</summary>
     /// <returns>The new token's parameter.</returns>
     /// <exception cref="StageException">There is no tunnel.</exception>
     public async Task<string> AddTokenAsync(CancellationToken cancellation)
     {
-        // After its first request, the client knows whether it goes by RunCommand.
+        // The client knows whether it uses RunCommand only after its first request.
         await superuser!.AuthenticateAsync(cancellation);
         if (superuser.ByCommands)
             throw new StageException(
-                "Kibana needs a new service token, and RunCommand would keep it in its history.",
-                $"install session-manager-plugin, then {Advice.Again}");
+                "Kibana needs a new service token. Creating it requires a tunnel, because RunCommand would keep the token in its history.",
+                $"install session-manager-plugin, then run {Advice.Again}");
 
         var now = clock.Now.UtcDateTime;
         var name = string.Create(CultureInfo.InvariantCulture, $"{TokenPrefix}{now:yyyyMMdd-HHmmss-fff}");
@@ -70,7 +69,7 @@ internal sealed class KibanaSecrets(SecretStore store, SecretNames names, Elasti
         return parameter;
     }
 
-    /// <summary>Deletes all of Quorum's tokens but those in use.</summary>
+    /// <summary>Deletes the service tokens that Quorum created and that are no longer in use.</summary>
     public async Task RetireAsync(IEnumerable<string> parametersInUse, CancellationToken cancellation)
     {
         if (superuser is null) return;

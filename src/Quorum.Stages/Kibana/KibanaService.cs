@@ -18,7 +18,7 @@ internal sealed class KibanaService(IAmazonECS ecs, string cluster, IClock clock
     /// </summary>
     private const int FailedTasks = 3;
 
-    /// <summary>A migration of many saved objects takes long, and ECS must not end it for its health.</summary>
+    /// <summary>Migrating many saved objects takes a long time, during which ECS must not stop the task as unhealthy.</summary>
     private static readonly TimeSpan StartLimit = TimeSpan.FromMinutes(30);
 
     private static readonly TimeSpan StopLimit = TimeSpan.FromMinutes(10);
@@ -35,11 +35,12 @@ internal sealed class KibanaService(IAmazonECS ecs, string cluster, IClock clock
         () => KibanaState.ReadAsync(_reader, cancellation));
 
     /// <summary>
-    /// Starts the revision, and waits until it is healthy and every other task has stopped. A former task keeps serving
+    /// Starts a task with the revision, and waits until it is healthy and all old tasks have stopped. An old task keeps serving requests
     /// until then.
     /// </summary>
-    /// <param name="whenHealthy">Runs before the wait for former tasks, which ECS keeps until the balancers accept the new one.</param>
-    /// <exception cref="StageException">It does not become healthy.</exception>
+    /// <param name="whenHealthy">Runs once the new task is healthy. ECS keeps the old tasks until the load balancers accept the new
+    /// task.</param>
+    /// <exception cref="StageException">The new task does not become healthy.</exception>
     public async Task RunAsync(string revision, KibanaOutputs place, CancellationToken cancellation, Func<Task>? whenHealthy = null)
     {
         var now = await ReadAsync(cancellation);
@@ -63,9 +64,9 @@ internal sealed class KibanaService(IAmazonECS ecs, string cluster, IClock clock
         }
 
         throw new StageException(
-            $"Kibana does not start: {now}. Elasticsearch stays as it is.", $"{Logs} tells why; then {Advice.Again}");
+            $"Kibana does not start: {now}. Elasticsearch is not affected.", $"find the cause with {Logs}; then run {Advice.Again}");
 
-        // New subnets replace a task although its revision stays.
+        // When the subnets change, ECS replaces a task even if its revision is the same.
         bool IsWanted(EcsTask task) => task.TaskDefinitionArn == revision && !inFormerSubnets.Contains(task.TaskArn);
     }
 
@@ -88,8 +89,8 @@ internal sealed class KibanaService(IAmazonECS ecs, string cluster, IClock clock
     }
 
     /// <summary>
-    /// Takes the service out of a target group that is about to be deleted, because a deployment of ECS never ends when
-    /// its former task's group is gone. The revision stays, so the tasks that overlap have one version.
+    /// Removes the service from a target group that is about to be deleted, because an ECS deployment never finishes if the old task's
+    /// target group is gone. The revision is unchanged, so the old and new tasks run the same version.
     /// </summary>
     public async Task LeaveAsync(string groupName, CancellationToken cancellation)
     {
@@ -102,26 +103,24 @@ internal sealed class KibanaService(IAmazonECS ecs, string cluster, IClock clock
         bool Leaves(LoadBalancer membership) => TargetGroupReader.NameOf(membership.TargetGroupArn) == groupName;
     }
 
-    /// <summary>Moves the service into these subnets with its present revision, because AWS deletes no subnet that a task uses.</summary>
+    /// <summary>Moves the service to these subnets and keeps its revision. AWS cannot delete an old subnet while a task uses it.</summary>
     public async Task MoveAsync(KibanaOutputs place, CancellationToken cancellation)
     {
         var now = await ReadAsync(cancellation);
         if (now.Service is null) return;
         if (!now.HasSubnetsOf(place)) await UpdateAsync(new() { NetworkConfiguration = NetworkOf(place) }, cancellation);
 
-        await WaitOrStopAsync("Kibana to leave the former zone", state => state.HasSubnetsOf(place), cancellation);
+        await WaitOrStopAsync("Kibana to leave the previous zone", state => state.HasSubnetsOf(place), cancellation);
     }
 
-    /// <summary>Lets a stopped service start again with the revision that it has, and does not wait for it.</summary>
+    /// <summary>Restarts a stopped service with its current revision, without waiting for the task.</summary>
     public async Task ResumeAsync(CancellationToken cancellation)
     {
         var now = await ReadAsync(cancellation);
         if (now.Service?.DesiredCount == 0) await UpdateAsync(new() { DesiredCount = 1 }, cancellation);
     }
 
-    /// <summary>
-    /// Stops the tasks first and then deletes the service, because AWS deletes no security group that a task uses.
-    /// </summary>
+    /// <summary>Stops the tasks and then deletes the service. AWS cannot delete Kibana's security group while a task uses it.</summary>
     public async Task DeleteAsync(CancellationToken cancellation)
     {
         await StopAsync(cancellation);
@@ -134,8 +133,8 @@ internal sealed class KibanaService(IAmazonECS ecs, string cluster, IClock clock
     }
 
     /// <summary>
-    /// ECS may give a higher count to the former deployment, and an older Kibana must not start after the nodes were
-    /// upgraded. So a stopped service gets its revision first, and its count only when no other revision is left.
+    /// Switches the service to the revision. The desired count of a stopped service is raised only when no other revision is left.
+    /// Otherwise ECS could start the old Kibana version against nodes that are already upgraded.
     /// </summary>
     private async Task SwitchAsync(string revision, KibanaOutputs place, KibanaState before, CancellationToken cancellation)
     {
@@ -149,10 +148,10 @@ internal sealed class KibanaService(IAmazonECS ecs, string cluster, IClock clock
         await UpdateAsync(request, cancellation);
         if (before.Service?.DesiredCount == 1) return;
 
-        var wait = new Wait("ECS to drop Kibana's former revision", StopLimit, Pauses, clock);
+        var wait = new Wait("ECS to remove Kibana's previous deployment", StopLimit, Pauses, clock);
         if (!await wait.UntilAsync(IsAloneAsync, cancellation))
             throw new StageException(
-                $"ECS has not dropped Kibana's former revision within {Durations.Text(StopLimit)}.", Advice.Again);
+                $"ECS did not remove Kibana's previous deployment within {Durations.Text(StopLimit)}.", Advice.Again);
 
         await UpdateAsync(new() { DesiredCount = 1 }, cancellation);
 
@@ -164,7 +163,7 @@ internal sealed class KibanaService(IAmazonECS ecs, string cluster, IClock clock
         }
     }
 
-    /// <summary>Waits until the service has changed and its former tasks have stopped.</summary>
+    /// <summary>Waits until the service has changed and its old tasks have stopped.</summary>
     private async Task WaitOrStopAsync(string what, Func<KibanaState, bool> hasChanged, CancellationToken cancellation)
     {
         await foreach (var _ in new Wait(what, StopLimit, Pauses, clock).LooksAsync(cancellation))
@@ -174,7 +173,7 @@ internal sealed class KibanaService(IAmazonECS ecs, string cluster, IClock clock
             if (now.HasGivenUp) break;
         }
 
-        // A Kibana that cannot start must not hold up the deployment that fixes it. It is started again after the roll.
+        // If Kibana cannot start, stop it so that it does not block the deployment with the fix. Kibana is restarted after the roll.
         await StopAsync(cancellation);
     }
 
@@ -201,7 +200,7 @@ internal sealed class KibanaService(IAmazonECS ecs, string cluster, IClock clock
         LoadBalancers = [.. place.TargetGroups.Select(Membership)],
         HealthCheckGracePeriodSeconds = (int)StartLimit.TotalSeconds,
         NetworkConfiguration = NetworkOf(place),
-        // ECS must not roll back: an older Kibana may not open what a newer one has migrated.
+        // Automatic rollback is off, because an older Kibana must not open indices that a newer version has migrated.
         DeploymentConfiguration = new()
         {
             MinimumHealthyPercent = 100,

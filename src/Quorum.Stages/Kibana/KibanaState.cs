@@ -8,8 +8,8 @@ using EcsTask = Amazon.ECS.Model.Task;
 namespace Quorum.Kibana;
 
 /// <summary>Kibana as ECS sees it.</summary>
-/// <param name="Service">Null when there is none.</param>
-/// <param name="Runs">What the service's revision runs; null without a service.</param>
+/// <param name="Service">Null when the ECS service does not exist.</param>
+/// <param name="Runs">The task that the service's revision defines; null without a service.</param>
 /// <param name="Tasks">The service's tasks, including those that have stopped within the hour.</param>
 internal sealed record KibanaState(Service? Service, KibanaTask? Runs, IReadOnlyList<EcsTask> Tasks)
 {
@@ -18,7 +18,7 @@ internal sealed record KibanaState(Service? Service, KibanaTask? Runs, IReadOnly
     /// <summary>The tasks that have not stopped yet.</summary>
     public IEnumerable<EcsTask> Left => Tasks.Where(task => task.LastStatus != DesiredStatus.STOPPED.Value);
 
-    /// <summary>The newest task that answers; null when none does.</summary>
+    /// <summary>The newest healthy task, or null if no task is healthy.</summary>
     public EcsTask? Healthy => Left
         .Where(task => task.DesiredStatus == DesiredStatus.RUNNING.Value && task.HealthStatus == HealthStatus.HEALTHY)
         .MaxBy(task => task.CreatedAt);
@@ -30,7 +30,10 @@ internal sealed record KibanaState(Service? Service, KibanaTask? Runs, IReadOnly
     public bool HasSubnetsOf(KibanaOutputs place) =>
         place.SubnetIds.ToHashSet().SetEquals(Service?.NetworkConfiguration?.AwsvpcConfiguration?.Subnets ?? []);
 
-    /// <summary>A change of the subnets or target groups begins a deployment, also with the same revision.</summary>
+    /// <summary>
+    /// True while tasks of an earlier ECS deployment are running. Changing subnets or target groups starts a new deployment even if the
+    /// revision is the same.
+    /// </summary>
     public bool HasFormerTasks => Left.Any(task => task.StartedBy != PrimaryDeployment?.Id);
 
     public bool HasGivenUp => PrimaryDeployment?.RolloutState == DeploymentRolloutState.FAILED;
@@ -39,18 +42,18 @@ internal sealed record KibanaState(Service? Service, KibanaTask? Runs, IReadOnly
     public string? Address =>
         Healthy?.Containers?.FirstOrDefault()?.NetworkInterfaces?.FirstOrDefault()?.PrivateIpv4Address;
 
-    /// <summary>Says what is wrong. It is null when a task is healthy on the service's revision.</summary>
+    /// <summary>A description of Kibana's problem, or null when a task with the service's revision is healthy.</summary>
     public string? Trouble
     {
         get
         {
-            if (Service is null) return "it is not deployed";
-            if (Service.DesiredCount == 0) return "it is stopped";
+            if (Service is null) return "the service is not deployed";
+            if (Service.DesiredCount == 0) return "the service is stopped";
             if (Healthy?.TaskDefinitionArn == Service.TaskDefinition) return null;
 
             var trouble = Healthy is null
                 ? "no task is healthy"
-                : "the former task still serves, and the new one is not healthy";
+                : "the new task is not healthy, and the old task still serves requests";
             return trouble + DescribeLastStop();
         }
     }
@@ -79,6 +82,6 @@ internal sealed record KibanaState(Service? Service, KibanaTask? Runs, IReadOnly
         if (last is null) return "";
 
         var reason = last.Containers?.FirstOrDefault()?.Reason ?? last.StoppedReason;
-        return $" (the last one stopped: {reason})";
+        return $" (the last task stopped: {reason})";
     }
 }

@@ -15,7 +15,7 @@ using Quorum.Stack.Graph;
 
 namespace Quorum.Kibana;
 
-/// <summary>What Kibana's task runs.</summary>
+/// <summary>The image and configuration of Kibana's ECS task.</summary>
 /// <param name="Image">The image, named by its digest.</param>
 /// <param name="Architecture">The architecture as ECS names it: <c>X86_64</c> or <c>ARM64</c>.</param>
 internal sealed record KibanaTask(string Image, string Version, string Architecture)
@@ -24,7 +24,7 @@ internal sealed record KibanaTask(string Image, string Version, string Architect
 
     private const string SecretVersionsVariable = "QUORUM_SECRET_VERSIONS";
 
-    /// <summary>Elastic's start script turns it into <c>server.publicBaseUrl</c>, from which Kibana makes its links.</summary>
+    /// <summary>Elastic's start script turns this variable into <c>server.publicBaseUrl</c>, which Kibana uses in links.</summary>
     private const string UrlVariable = "SERVER_PUBLICBASEURL";
 
     private const string TargetGroupsLabel = "org.quorum.target-groups";
@@ -36,8 +36,8 @@ internal sealed record KibanaTask(string Image, string Version, string Architect
     private const int HealthIntervalSeconds = 30, HealthTimeoutSeconds = 10, HealthRetries = 10;
 
     /// <summary>
-    /// Both paths answer only after Kibana has reached the nodes and migrated its indices. The status page of an older
-    /// version needs a login.
+    /// The health check path. Older versions use the login page, because their status page requires authentication. Both paths respond only
+    /// after Kibana has reached the nodes and migrated its indices.
     /// </summary>
     private string HealthPath =>
         ElasticsearchVersion.Parse(Version) >= new ElasticsearchVersion(8, 16, 0) ? "api/status" : "login";
@@ -45,12 +45,14 @@ internal sealed record KibanaTask(string Image, string Version, string Architect
     /// <inheritdoc cref="KibanaKeystore.Fingerprint"/>
     public string SecretVersions { get; init; } = "";
 
-    /// <summary>What a registered revision has. A new one gets what the stack says.</summary>
+    /// <summary>The memory of a registered revision. A new revision takes its memory from the stack outputs instead.</summary>
     public int MemoryGiB { get; private init; }
 
     public string? Url { get; private init; }
 
-    /// <summary>The groups that Quorum has joined with this revision. Any other group of the service is somebody else's.</summary>
+    /// <summary>
+    /// The target groups that Quorum attached for this revision. Any other target group of the service was added by someone else.
+    /// </summary>
     public IReadOnlyList<string> TargetGroups { get; private init; } = [];
 
     public bool IsAt(KibanaOutputs place) => Url == place.Url && TargetGroups.SequenceEqual(place.TargetGroups);
@@ -72,8 +74,8 @@ internal sealed record KibanaTask(string Image, string Version, string Architect
         };
     }
 
-    /// <param name="secrets">The parameter of each secret variable.</param>
-    /// <param name="cas">What Kibana must trust; null when the cluster has no security.</param>
+    /// <param name="secrets">The SSM parameter for each secret environment variable.</param>
+    /// <param name="cas">The CA certificates that Kibana must trust; null when the cluster has security disabled.</param>
     public RegisterTaskDefinitionRequest Definition(
         QuorumSettings settings, InfraOutputs infra, IReadOnlyDictionary<string, string> secrets, string? cas)
     {
@@ -103,8 +105,8 @@ internal sealed record KibanaTask(string Image, string Version, string Architect
         var scheme = cas is null ? "http" : "https";
         var urls = Hosts(settings, infra).Select(host => $"{scheme}://{host}:{Firewall.HttpPort}");
 
-        // Kibana reads the CAs only when it starts, and their parameter keeps its name. Their hash forces a new
-        // revision when they change.
+        // Kibana reads the CAs only at startup, and the name of their SSM parameter never changes. A hash of the CAs in the task definition
+        // forces a new revision when they change.
         var casHash = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(cas ?? "")));
         var secretVariables = secrets.Select(
             secret => new Secret { Name = secret.Key, ValueFrom = infra.ParameterArn(secret.Value) });

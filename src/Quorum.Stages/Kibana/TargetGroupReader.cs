@@ -7,14 +7,14 @@ using static Quorum.Clients.Aws.QueryCall;
 
 namespace Quorum.Kibana;
 
-/// <summary>Asks Elastic Load Balancing about a target group that Kibana joins.</summary>
+/// <summary>Reads one of Kibana's target groups from Elastic Load Balancing.</summary>
 internal sealed class TargetGroupReader(AwsClients aws, string arn)
 {
     private const string Service = "elasticloadbalancing", ApiVersion = "2015-12-01";
 
     public static string NameOf(string arn) => arn.Split('/')[^2];
 
-    /// <summary>Lists all that keeps Kibana from serving in the group.</summary>
+    /// <summary>Lists the problems that prevent Kibana from serving requests in the target group.</summary>
     public async Task<List<string>> FlawsAsync(string vpcId, CancellationToken cancellation)
     {
         var answer = await AskAsync("DescribeTargetGroups", "TargetGroupArns.member.1", cancellation);
@@ -27,7 +27,7 @@ internal sealed class TargetGroupReader(AwsClients aws, string arn)
         Expect("HealthCheckPort", "the port of its health check", "traffic-port", $"{KibanaComponent.Port}");
         if (Find(group, "LoadBalancerArns") is not { HasElements: true }) flaws.Add("no load balancer forwards to it");
         if (Text(group, "HealthCheckPath") == "/" && Find(group, "HttpCode")?.Value == "200")
-            flaws.Add($"its health check asks for /, which redirects, and not for {KibanaBalancer.HealthPath}");
+            flaws.Add($"its health check path must be {KibanaBalancer.HealthPath}, because the current path / returns a redirect");
 
         return flaws;
 
@@ -38,7 +38,7 @@ internal sealed class TargetGroupReader(AwsClients aws, string arn)
         }
     }
 
-    /// <returns>Null when the balancer calls the task at this address healthy.</returns>
+    /// <returns>Null when the load balancer reports the task at this address as healthy.</returns>
     public async Task<string?> TroubleAsync(string? address, CancellationToken cancellation)
     {
         var group = $"the target group {NameOf(arn)}";
@@ -50,8 +50,8 @@ internal sealed class TargetGroupReader(AwsClients aws, string arn)
         return Text(health, "State") switch
         {
             "healthy" => null,
-            null => $"{group} does not have its task",
-            var state => $"{group} calls it {state} ({Text(health, "Description")})",
+            null => $"Kibana's task is not registered in {group}",
+            var state => $"{group} reports Kibana's task as {state} ({Text(health, "Description")})",
         };
     }
 

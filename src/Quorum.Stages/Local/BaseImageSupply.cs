@@ -18,18 +18,18 @@ internal sealed class BaseImageSupply(QuorumSettings settings, LocalEngine engin
     public Task<string?> FindKibanaAsync(CancellationToken cancellation) =>
         engine.FirstOfAsync(new[] { settings.OfficialKibanaImage, KibanaToPull }.Distinct(), cancellation);
 
-    /// <summary>Tests must never reach a real registry, whichever version they ask for.</summary>
-    /// <returns>Null when it may be pulled.</returns>
+    /// <summary>Returns why the image must not be pulled. Tests must never contact a real registry, for any version.</summary>
+    /// <returns>Null when the image may be pulled.</returns>
     public async Task<string?> WhyNotPulledAsync(string image, CancellationToken cancellation)
     {
-        if (image.StartsWith(TestRegistry, StringComparison.Ordinal)) return "a test image is in no registry";
+        if (image.StartsWith(TestRegistry, StringComparison.Ordinal)) return "test images are not published in any registry";
         if (IsOnLoopback(image)) return null;
-        if (IsOnLoopback(settings.BaseImage)) return "BaseImage is on this machine, so no other registry is asked";
+        if (IsOnLoopback(settings.BaseImage)) return "BaseImage is in a registry on this machine, so Quorum contacts no other registry";
 
         var isForTests = await engine.HasAnyBelowAsync(TestRegistry, cancellation);
         if (!isForTests) return null;
 
-        return $"an engine with images of {TestRegistry} is for tests, and pulls from this machine only";
+        return $"the Docker engine has test images ({TestRegistry}), so Quorum pulls only from registries on this machine";
     }
 
     public async Task<Pull> PullAsync(string image, IProgress<StageProgress> progress, CancellationToken cancellation)

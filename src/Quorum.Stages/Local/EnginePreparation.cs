@@ -6,29 +6,29 @@ namespace Quorum.Local;
 /// <summary>The result of preparing the Docker engine for real nodes.</summary>
 internal sealed record PreparedEngine
 {
-    /// <summary>Why a new cluster must begin with simulated nodes; null when nothing was found.</summary>
+    /// <summary>Why a new cluster must use simulated nodes; null when nothing is known to prevent real nodes.</summary>
     public string? Obstacle { get; init; }
 
-    /// <summary>A few words for each image that was pulled, or in a dry run would be.</summary>
+    /// <summary>A short message for each image that was pulled. In a dry run, it covers the images that would be pulled.</summary>
     public IReadOnlyList<string> Pulls { get; init; } = [];
 
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
-    /// <summary>These steps are shown if the nodes turn out to be simulated.</summary>
+    /// <summary>Advice on how to get real nodes. It is shown if the nodes turn out to be simulated.</summary>
     public Remedy WaysToRealNodes { get; init; } = Remedy.None;
 
-    /// <summary>Kibana's base image in the engine; null when it has none.</summary>
+    /// <summary>Kibana's base image, or null if the Docker engine does not have it.</summary>
     public string? KibanaImage { get; init; }
 }
 
-/// <summary>Checks that the engine has the memory for the cluster, and then pulls the missing base images.</summary>
+/// <summary>Checks that the Docker engine has enough memory for the cluster, and then pulls the missing base images.</summary>
 /// <param name="isDryRun">A dry run pulls nothing.</param>
 internal sealed class EnginePreparation(
     QuorumSettings settings, LocalEngine engine, IProgress<StageProgress> progress, bool isDryRun)
 {
     private readonly BaseImageSupply _images = new(settings, engine);
 
-    /// <param name="runtime">The runtime that the cluster has or must get, or <c>auto</c> if it is undecided.</param>
+    /// <param name="runtime">The cluster's current or requested runtime, or <c>auto</c> if none has been chosen yet.</param>
     /// <exception cref="StageException">The nodes must be real, and their image cannot be pulled.</exception>
     public async Task<PreparedEngine> RunAsync(string runtime, CancellationToken cancellation)
     {
@@ -55,7 +55,7 @@ internal sealed class EnginePreparation(
     }
 
     private static Remedy Anew(Advice command) =>
-        $"for real nodes, delete this cluster with its data ({Advice.Forget}), then {command}";
+        $"for real nodes, delete this cluster with its data ({Advice.Forget}), then run {command}";
 
     private async Task<bool> GetsRealKibanaAsync(CancellationToken cancellation)
     {
@@ -87,7 +87,7 @@ internal sealed class EnginePreparation(
         var present = await _images.FindKibanaAsync(cancellation);
         if (present is not null) return prepared with { KibanaImage = present };
 
-        // A cluster on test images has a simulated Kibana, and BuildImage says so.
+        // A cluster that uses test images gets a simulated Kibana. BuildImage reports this, so no warning is needed here.
         var image = _images.KibanaToPull;
         if (await _images.WhyNotPulledAsync(image, cancellation) is not null) return prepared;
 
@@ -95,7 +95,7 @@ internal sealed class EnginePreparation(
         if (pull.Succeeded) return prepared with { KibanaImage = image, Pulls = [.. prepared.Pulls, pull.Words] };
 
         var warning = $"Kibana is simulated, because {pull.Words}. "
-            + $"The next run takes the real one after: docker pull {image}";
+            + $"To get a real Kibana in the next run, pull its image: docker pull {image}";
         return prepared with { Warnings = [.. prepared.Warnings, warning] };
     }
 
@@ -104,7 +104,7 @@ internal sealed class EnginePreparation(
         var smaller = SmallerCluster.Find(settings, need.HasKibana, engine.MemoryMiB);
         if (smaller is null) return Remedy.Join([MoreMemory(need), Anew(Advice.Again)]);
 
-        return Anew(smaller.CommandFor(settings)).Then($"or, to keep the cluster's shape, {MoreMemory(need)}");
+        return Anew(smaller.CommandFor(settings)).Then($"or, to keep the cluster's size, {MoreMemory(need)}");
     }
 
     private string MemoryWarning(MemoryNeed need)
@@ -116,9 +116,9 @@ internal sealed class EnginePreparation(
 
     private string MoreMemory(MemoryNeed need)
     {
-        var more = $"give the engine's virtual machine more than {need.Rounded}";
+        var more = $"give the Docker engine's virtual machine more than {need.Rounded} of memory";
         var fitting = MemoryNeed.NodesIn(engine.MemoryMiB);
         var canShrinkGroups = settings.NodeGroups.Length > 0 && fitting >= settings.ZoneCount;
-        return canShrinkGroups ? $"{more} (or NodeGroups at most {fitting} nodes)" : more;
+        return canShrinkGroups ? $"{more} (or reduce NodeGroups to at most {fitting} nodes)" : more;
     }
 }

@@ -5,7 +5,7 @@ using Quorum.Settings;
 
 namespace Quorum.Local;
 
-/// <summary>Ends the embedded AWS.</summary>
+/// <summary>Stops the embedded AWS.</summary>
 /// <param name="Forget">Also deletes its state, images and volumes.</param>
 internal sealed record LocalDownCommand(bool Forget) : Command
 {
@@ -18,8 +18,8 @@ internal sealed record LocalDownCommand(bool Forget) : Command
 
         var kept = Forget ? "its state and data are deleted" : $"its state and data stay in {Folder(run.Settings)}";
         return hasEnded
-            ? StageOutcome.Changed(Name, $"ended; {kept}")
-            : StageOutcome.Unchanged(Name, $"was not running; {kept}");
+            ? StageOutcome.Changed(Name, $"stopped the embedded AWS; {kept}")
+            : StageOutcome.Unchanged(Name, $"the embedded AWS was not running; {kept}");
     }
 
     public override async Task<StageOutcome> PreviewAsync(CommandRun run)
@@ -29,12 +29,12 @@ internal sealed record LocalDownCommand(bool Forget) : Command
         if (running is not null)
         {
             var andForget = Forget ? " and delete its state and data" : "";
-            return StageOutcome.Planned(Name, $"would end the embedded AWS (pid {running.Pid}){andForget}");
+            return StageOutcome.Planned(Name, $"would stop the embedded AWS (pid {running.Pid}){andForget}");
         }
 
         return Forget && Directory.Exists(run.Settings.LocalFolder)
-            ? StageOutcome.Planned(Name, $"would delete {Folder(run.Settings)}; the embedded AWS does not run")
-            : StageOutcome.Unchanged(Name, "the embedded AWS does not run");
+            ? StageOutcome.Planned(Name, $"would delete {Folder(run.Settings)}; the embedded AWS is not running")
+            : StageOutcome.Unchanged(Name, "the embedded AWS is not running");
     }
 
     private static string Folder(QuorumSettings settings) => Path.GetRelativePath(settings.Root, settings.LocalFolder);

@@ -8,8 +8,8 @@ using Quorum.Reporting;
 
 namespace Quorum.Local;
 
-/// <summary>How a pull ended.</summary>
-/// <param name="Words">What was pulled with its size, or why not. One line.</param>
+/// <summary>The result of an image pull.</summary>
+/// <param name="Words">One line with the pulled image and its size, or with the reason for the failure.</param>
 internal sealed record Pull(bool Succeeded, string Words)
 {
     public static Pull Failed(string image, string why) =>
@@ -19,16 +19,16 @@ internal sealed record Pull(bool Succeeded, string Words)
 /// <summary>The Docker engine that would run the local cluster: its memory and its images.</summary>
 internal sealed class LocalEngine(DockerEngine engine, int memoryMiB) : IDisposable
 {
-    /// <summary>An engine whose virtual machine sleeps needs some seconds.</summary>
+    /// <summary>A Docker engine needs several seconds to respond if its virtual machine is suspended.</summary>
     private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(30);
 
-    /// <summary>A pull that works reports many times a second.</summary>
+    /// <summary>A pull fails after this long without progress. A working pull reports progress many times a second.</summary>
     private static readonly TimeSpan SilenceLimit = TimeSpan.FromMinutes(3);
 
-    /// <summary>The engine's memory, or 0 when the engine does not tell.</summary>
+    /// <summary>The Docker engine's memory, or 0 if the engine does not report it.</summary>
     public int MemoryMiB => memoryMiB;
 
-    /// <returns>Null when no engine answers. The embedded AWS finds that out too, and reports it.</returns>
+    /// <returns>Null when no Docker engine responds. The embedded AWS detects and reports this itself.</returns>
     public static async Task<LocalEngine?> FindAsync(CancellationToken cancellation)
     {
         DockerEngine? engine = null;
@@ -45,7 +45,7 @@ internal sealed class LocalEngine(DockerEngine engine, int memoryMiB) : IDisposa
         }
     }
 
-    /// <returns>Null when the engine has none of them.</returns>
+    /// <returns>Null when the Docker engine has none of the images.</returns>
     public async Task<string?> FirstOfAsync(IEnumerable<string> images, CancellationToken cancellation)
     {
         foreach (var image in images)
@@ -61,10 +61,10 @@ internal sealed class LocalEngine(DockerEngine engine, int memoryMiB) : IDisposa
         return names.Any(name => name.StartsWith(prefix, StringComparison.Ordinal));
     }
 
-    /// <summary>Pulls for the engine's own processor.</summary>
+    /// <summary>Pulls the image for the Docker engine's own CPU architecture.</summary>
     /// <param name="image">Repository and tag.</param>
     /// <param name="digest">
-    /// The digest that the tag is pinned to. The build asks for it, so the tag's present content would be of no use.
+    /// The digest that the tag is pinned to. The build uses this digest, even if the tag now points to another image.
     /// </param>
     public async Task<Pull> PullAsync(
         string image, string? digest, IProgress<StageProgress> progress, CancellationToken cancellation)
@@ -74,14 +74,14 @@ internal sealed class LocalEngine(DockerEngine engine, int memoryMiB) : IDisposa
         var tag = image[(colon + 1)..];
         var messages = new PullMessages(image, progress);
 
-        progress.Report(new(image, "asking its registry"));
+        progress.Report(new(image, "contacting the registry"));
         var failure = await messages.ReadAsync(SilenceLimit, PullAndNameAsync, cancellation);
         if (messages.Error is not null) return Pull.Failed(image, messages.Error);
         if (failure is not null) return Pull.Failed(image, WordsOf(failure));
 
         var pulled = await InspectAsync(image, cancellation);
         if (pulled is null)
-            return Pull.Failed(image, "the engine's answer ended without the image and without an error");
+            return Pull.Failed(image, "the Docker engine reported no error, but does not have the image after the pull");
 
         // Podman reports no download, and neither does an engine that already had all layers.
         var bytes = messages.Bytes > 0 ? messages.Bytes : pulled.Size;
@@ -118,7 +118,7 @@ internal sealed class LocalEngine(DockerEngine engine, int memoryMiB) : IDisposa
         }
     }
 
-    /// <exception cref="StageException">The engine refuses, is gone, or is silent.</exception>
+    /// <exception cref="StageException">The Docker engine returns an error, is unreachable, or times out.</exception>
     private static async Task<T> AskAsync<T>(Func<CancellationToken, Task<T>> question, CancellationToken cancellation)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
@@ -133,10 +133,10 @@ internal sealed class LocalEngine(DockerEngine engine, int memoryMiB) : IDisposa
             cancellation.ThrowIfCancellationRequested();
 
             var why = error is OperationCanceledException
-                ? $"it was silent for {AnswerLimit.TotalSeconds:0} s"
+                ? $"no response for {AnswerLimit.TotalSeconds:0} s"
                 : WordsOf(error);
             throw new StageException(
-                $"The Docker engine does not answer properly: {why}", $"restart it, then {Advice.Again}", error);
+                $"A request to the Docker engine failed: {why}", $"restart the Docker engine, then run {Advice.Again}", error);
         }
     }
 

@@ -9,13 +9,13 @@ using Quorum.Settings;
 namespace Quorum.Local;
 
 /// <summary>
-/// Pulls what real nodes need, and starts the embedded AWS unless it runs. It gives the later stages their settings,
-/// because an image for containers must come from the engine that runs them.
+/// Pulls the images for real nodes, and starts the embedded AWS if it is not running. Also resolves the settings for the later stages,
+/// because the node image must come from the Docker engine that will run the containers.
 /// </summary>
 internal sealed record LocalUpCommand : Command
 {
-    /// <summary>Why a dry run cannot say more.</summary>
-    public const string NotRunning = "the embedded AWS does not run, so it cannot be asked what is there";
+    /// <summary>The reason why a dry run cannot show any details.</summary>
+    public const string NotRunning = "the embedded AWS is not running, so Quorum cannot read what is deployed";
 
     public override Effect Effect => Effect.ChangesThisMachine;
 
@@ -27,12 +27,14 @@ internal sealed record LocalUpCommand : Command
         }
         catch (PortTakenException)
         {
-            // A port is only known to be free when it is chosen, and a pull can come between that and the start.
+            // Retry once: another process can take the chosen port before the embedded AWS starts, for example during an image pull.
             return await StartAsync(run, isDryRun: false);
         }
     }
 
-    /// <summary>Starts nothing. An embedded AWS that runs is asked for the settings, as in a real run.</summary>
+    /// <summary>
+    /// Previews without starting anything. If the embedded AWS is running, reads the settings from it as a real run does.
+    /// </summary>
     public override async Task<StageOutcome> PreviewAsync(CommandRun run)
     {
         if (await run.Context.FindLocalCloudAsync(run.Cancellation) is not null)
@@ -48,7 +50,7 @@ internal sealed record LocalUpCommand : Command
         var clock = run.Context.Clock;
         await new LocalCloudProcess(given, clock).EndOrphansAsync(run.Cancellation);
         var here = await LocalCloudProcess.OnFreePortAsync(given, clock, run.Cancellation);
-        run.Progress.Report(new("embedded AWS", "looking", Detail: here.LocalEndpoint));
+        run.Progress.Report(new("embedded AWS", "checking", Detail: here.LocalEndpoint));
 
         var engine = await PrepareEngineAsync(run, here, isDryRun);
         var process = new LocalCloudProcess(here, clock) { Obstacle = engine.Obstacle };
@@ -66,7 +68,7 @@ internal sealed record LocalUpCommand : Command
             ("Runtime", health.Runtime),
             ("Why", health.RuntimeReason),
         ];
-        var moved = here.LocalPort == given.LocalPort ? "" : $" ({given.LocalPort} was taken)";
+        var moved = here.LocalPort == given.LocalPort ? "" : $" (port {given.LocalPort} was in use)";
         var outcome = started
             ? StageOutcome.Changed(Name, $"started on {here.LocalEndpoint}{moved}, {health.RuntimeReason}", facts)
             : StageOutcome.Unchanged(Name, $"running on {here.LocalEndpoint}{moved}, {health.RuntimeReason}", facts);
@@ -111,8 +113,8 @@ internal sealed record LocalUpCommand : Command
     }
 
     /// <summary>
-    /// An embedded AWS holds one cluster. An earlier release let a second one be provisioned over the first. The first
-    /// one has the data, so it may take its place back.
+    /// Rejects a second cluster, because an embedded AWS supports only one. An earlier release allowed a second cluster to be provisioned
+    /// over the first. In that case the first cluster is still accepted, because it owns the data.
     /// </summary>
     private static async Task RequireRoomAsync(QuorumSettings here, CancellationToken cancellation)
     {

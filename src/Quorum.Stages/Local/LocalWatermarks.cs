@@ -6,9 +6,9 @@ using Quorum.Settings;
 namespace Quorum.Local;
 
 /// <summary>
-/// Tells the embedded AWS whether nodes on a folder may get absolute disk watermarks. Elasticsearch refuses a mix of
-/// percentages and sizes, and a cluster whose state has a percentage does not start with sizes. So this is decided
-/// before the first node starts, and never again.
+/// Decides whether the embedded AWS may set absolute disk watermarks on nodes that store their data in a local folder. The decision is made
+/// once, before the first node starts. Elasticsearch rejects a mix of percentages and sizes, so a node configured with sizes does not start
+/// if the cluster state contains a percentage.
 /// </summary>
 internal static class LocalWatermarks
 {
@@ -35,7 +35,7 @@ internal static class LocalWatermarks
         }
         catch (StageException)
         {
-            // BuildImage tells what is wrong with the folder, and no node starts until it is right.
+            // BuildImage reports the errors in the cluster folder, and no node starts until they are fixed.
             return false;
         }
     }

@@ -5,23 +5,25 @@ using Quorum.Settings;
 
 namespace Quorum.Local;
 
-/// <summary>The memory that a local cluster takes. An engine with less kills one node after the other.</summary>
-/// <param name="HasKibana">True for a real Kibana. A simulated one takes nothing from the engine.</param>
+/// <summary>The memory that a local cluster needs. If the Docker engine has less, nodes are killed one after another.</summary>
+/// <param name="HasKibana">True for a real Kibana. A simulated Kibana uses none of the Docker engine's memory.</param>
 internal sealed record MemoryNeed(int Nodes, bool HasKibana)
 {
-    /// <summary>An official node takes 550 to 760 MiB beside its heap.</summary>
+    /// <summary>A node from the official image uses 550 to 760 MiB in addition to its heap.</summary>
     private const int NodeMiB = TaskDefinitionSpec.LocalHeapMiB + 760;
 
     private const int KibanaMiB = 1024;
 
     public int MiB => Nodes * NodeMiB + (HasKibana ? KibanaMiB : 0);
 
-    /// <summary>The need in GiB, with its unit.</summary>
+    /// <summary>The required memory in GiB, as text with the unit.</summary>
     public string Rounded => GiB(MiB, Math.Ceiling);
 
     public static int NodesIn(int engineMiB) => engineMiB / NodeMiB;
 
-    /// <summary>The need is rounded up and the engine's memory down, so that the two never read the same.</summary>
+    /// <summary>
+    /// Describes the shortage. Required memory is rounded up and available memory down, so the two numbers always differ.
+    /// </summary>
     public string Against(int engineMiB)
     {
         var what = HasKibana ? $"{Nodes} real nodes and Kibana" : $"{Nodes} real nodes";
@@ -35,11 +37,11 @@ internal sealed record MemoryNeed(int Nodes, bool HasKibana)
     }
 }
 
-/// <summary>A cluster that a small engine can run in the place of the one that was asked for.</summary>
+/// <summary>A smaller cluster to suggest when the Docker engine has too little memory for the requested cluster.</summary>
 internal sealed record SmallerCluster(int SlotsPerZone, bool DropsKibana)
 {
-    /// <summary>Keeps Kibana if any number of slots leaves room for it, and then as many slots as fit.</summary>
-    /// <returns>Null when nothing fits. Node groups have their own numbers, so with them only Kibana can go.</returns>
+    /// <summary>Returns the largest cluster that fits in memory. It reduces the number of slots before it drops Kibana.</summary>
+    /// <returns>Null when nothing fits. Node groups set their own slot counts, so with node groups only Kibana can be dropped.</returns>
     public static SmallerCluster? Find(QuorumSettings settings, bool hasKibana, int engineMiB)
     {
         bool[] kibanaChoices = hasKibana ? [true, false] : [false];
@@ -57,7 +59,7 @@ internal sealed record SmallerCluster(int SlotsPerZone, bool DropsKibana)
         return null;
     }
 
-    /// <summary>Returns the command of this run, with the options that ask for this smaller cluster.</summary>
+    /// <summary>Returns this run's command line with the options for the smaller cluster.</summary>
     public Advice CommandFor(QuorumSettings settings)
     {
         var command = Advice.Again;

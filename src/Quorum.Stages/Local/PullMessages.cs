@@ -4,14 +4,14 @@ using Quorum.Images;
 
 namespace Quorum.Local;
 
-/// <summary>Turns what an engine says about each layer into the progress of the whole image.</summary>
+/// <summary>Combines the Docker engine's messages about each layer into the progress of the image pull.</summary>
 internal sealed class PullMessages(string image, IProgress<StageProgress> progress) : EngineMessages
 {
     private const double BytesPerMegabyte = 1e6;
 
     private readonly Dictionary<string, (long Done, long Size)> _downloads = [];
 
-    /// <summary>Adds up the layers whose download has begun. The engine does not tell a layer's size earlier.</summary>
+    /// <summary>The total size of the layers whose download has started. Docker does not report a layer's size before that.</summary>
     public long Bytes => _downloads.Values.Sum(download => download.Size);
 
     public static long Megabytes(long bytes) => (long)Math.Ceiling(bytes / BytesPerMegabyte);

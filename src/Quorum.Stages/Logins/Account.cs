@@ -11,8 +11,8 @@ namespace Quorum.Secrets;
 public sealed partial record Account(string Name, IReadOnlyList<string> Roles, ClusterRole? OwnRole = null)
 {
     /// <summary>
-    /// These privileges allow what clients, health checks and Beats ask when they connect: <c>GET /</c>, health,
-    /// licence and <c>_xpack</c>.
+    /// The privileges for the requests that clients, health checks and Beats send when they connect: <c>GET /</c>, health, licence and
+    /// <c>_xpack</c>.
     /// </summary>
     internal static readonly string[] Greeting =
     [
@@ -22,25 +22,21 @@ public sealed partial record Account(string Name, IReadOnlyList<string> Roles, C
         "cluster:monitor/xpack/info",
     ];
 
-    /// <summary>True when a file of the repository declares it, false when a command made it.</summary>
+    /// <summary>True when a file in the repository declares the account, false when a command created it.</summary>
     public bool Declared { get; init; }
 
     /// <summary>
-    /// True when the account was taken out of the file that declared it. It cannot log in until it is back.
+    /// True when the account was removed from the file that declared it. The account cannot log in until it is declared again.
     /// </summary>
     internal bool IsDisabled { get; init; }
 
-    /// <summary>
-    /// Null while nobody has chosen: a login that exists then keeps its choice, and a new one gets no API key.
-    /// </summary>
+    /// <summary>Whether the login has an API key. If null, an existing login keeps its setting and a new login gets no API key.</summary>
     internal KeyChoice? Key { get; init; }
 
-    /// <summary>True for a declared person who may change their password. SSM then has only the first one.</summary>
+    /// <summary>True for a declared person who may change their own password. SSM then stores only the initial password.</summary>
     internal bool OwnsPassword { get; init; }
 
-    /// <summary>
-    /// The target that manages the account. An account that has only the team's roles counts as a reader.
-    /// </summary>
+    /// <summary>The build target that manages the account. An account that has only roles defined by the team counts as a reader.</summary>
     internal string Target
     {
         get
@@ -51,20 +47,20 @@ public sealed partial record Account(string Name, IReadOnlyList<string> Roles, C
         }
     }
 
-    /// <summary>The command that creates what the account lacks, and prints what its clients need.</summary>
+    /// <summary>The command that creates any missing parts of the account and prints its connection details.</summary>
     internal Advice Command => Advice.To(Target).With($"--{Target.ToLowerInvariant()}-name", Name);
 
-    /// <summary>An application's rights; null while nobody has chosen them.</summary>
+    /// <summary>An application's permissions; null if they were not specified.</summary>
     internal ApplicationRights? Rights { get; private init; }
 
     /// <summary>
-    /// True for an application whose rights nobody has chosen: if it exists, it keeps those that it has.
+    /// True for an application whose permissions were not specified. An existing application then keeps its current permissions.
     /// </summary>
     internal bool KeepsItsRights =>
         Rights is null && JsonNode.DeepEquals(OwnRole?.ToJson(), Application(Name).OwnRole!.ToJson());
 
     /// <summary>
-    /// Returns an application. It may use the index of its name, and those that begin with its name and a hyphen.
+    /// Returns an application account. An application named <c>shop</c> may use the indices <c>shop</c> and <c>shop-*</c>.
     /// </summary>
     public static Account Application(string name)
     {
@@ -72,32 +68,32 @@ public sealed partial record Account(string Name, IReadOnlyList<string> Roles, C
         return new(name, [role.Name], role);
     }
 
-    /// <summary>Returns a copy of this application that has the given rights.</summary>
+    /// <summary>Returns a copy of this application that has the given permissions.</summary>
     internal Account WithRights(ApplicationRights rights) =>
         this with { Rights = rights, OwnRole = ApplicationRole.For(Name, rights) };
 
     /// <summary>
-    /// Returns a shipper. It may add documents, and make the indices or data streams for them. It cannot read, replace
-    /// or delete a document.
+    /// Returns a shipper account, which may add documents and create the indices or data streams for them. It cannot read, replace or
+    /// delete a document.
     /// </summary>
-    /// <param name="indices">Names or patterns.</param>
+    /// <param name="indices">Index names or patterns.</param>
     internal static Account Shipper(string name, IEnumerable<string> indices) =>
         With(name, $"quorum_shipper_{name}", indices, ["create_doc", "auto_configure"]);
 
-    /// <summary>Returns a metrics collector. It sees statistics, and no document.</summary>
+    /// <summary>Returns an account for a metrics collector, which can read statistics but no documents.</summary>
     internal static Account Monitoring(string name)
     {
         var role = MonitoringRole.For(name);
         return new(name, [role.Name], role);
     }
 
-    /// <param name="indices">Names or patterns.</param>
+    /// <param name="indices">Index names or patterns.</param>
     public static Account Reader(string name, IEnumerable<string> indices) =>
         With(name, $"quorum_reader_{name}", indices, ["read", "view_index_metadata"]);
 
     internal bool IsReader => Roles.Intersect(Reader(Name, []).Roles).Any();
 
-    /// <summary>A reader may use the cluster's Kibana, if it has one.</summary>
+    /// <summary>Returns the account with access to Kibana, if the account is a reader and the cluster has Kibana.</summary>
     internal Account WithKibana(bool hasKibana) =>
         hasKibana && IsReader && OwnRole is not null
             ? this with { OwnRole = OwnRole with { UsesKibana = true } }
@@ -109,7 +105,7 @@ public sealed partial record Account(string Name, IReadOnlyList<string> Roles, C
         if (!ValidName().IsMatch(name))
             return "up to 40 lower-case letters, digits and . _ -, beginning with a letter, e.g. shop";
         if (name.StartsWith("quorum", StringComparison.Ordinal))
-            return "a name that does not begin with quorum: those are the pipeline's";
+            return "a name that does not begin with quorum: that prefix is reserved for Quorum's own users";
 
         return null;
     }
@@ -123,7 +119,7 @@ public sealed partial record Account(string Name, IReadOnlyList<string> Roles, C
 
         var first = name.Split('-')[0];
         return $"a name without a hyphen, e.g. {name.Replace('-', '_')}: "
-            + $"the indices {first}-* would also belong to an application {first}";
+            + $"with the hyphen, its indices would match {first}-*, which an application named {first} may use";
     }
 
     private static Account With(string name, string role, IEnumerable<string> indices, string[] rights)

@@ -7,53 +7,54 @@ using Quorum.Secrets;
 namespace Quorum.Logins;
 
 /// <summary>
-/// Makes the API keys follow the logins. Each of a login's two users can have one key, which has that user's rights and
-/// ends with it. So a key is rotated and retired with the password. Any run finishes what an interrupted one left.
+/// Keeps the API keys in sync with the logins. Each of a login's two users can have one key, which has that user's permissions and is
+/// invalidated when the user is deleted. A key is therefore rotated and retired together with the password. Every run completes the work of
+/// an interrupted run.
 /// </summary>
 /// <remarks>
-/// The superuser owns the keys. Only the owner can change a key's rights, and a login that could do so could also make
-/// keys of its own.
+/// The superuser owns the keys, because only the owner can change a key's permissions. A login with that privilege could also create its
+/// own keys.
 /// </remarks>
 internal sealed class AccountKeys(SecretStore store, SecretNames names, ElasticsearchClient superuser, IClock clock)
 {
-    private const string Lost = "is lost";
+    private const string Lost = "is missing from the cluster";
 
     private readonly PublishedKeys _published = new(store, names);
     private readonly List<string> _changes = [];
     private readonly List<string> _warnings = [];
 
-    /// <summary>One sentence for each thing that somebody must act on.</summary>
+    /// <summary>One sentence for each problem that the user must act on.</summary>
     public IEnumerable<string> Warnings => _warnings.Distinct();
 
-    /// <returns>The login for which Quorum made the key; null for any other key.</returns>
+    /// <returns>The login for which Quorum created the key; null if Quorum did not create the key.</returns>
     public static string? AccountOf(ApiKeyInfo key) =>
         key.Username == LoginReader.Superuser ? key.Metadata?[ClusterAccounts.AccountKey]?.ToString() : null;
 
     public static bool MayHaveKey(NativeUser user) => user.Enabled && KeyChoice.In(user.Metadata).IsWanted;
 
-    /// <exception cref="StageException">Requests go by RunCommand.</exception>
+    /// <exception cref="StageException">The client uses RunCommand instead of a tunnel.</exception>
     public async Task RequireTunnelAsync(string account, CancellationToken cancellation)
     {
-        // The client knows whether it uses RunCommand only after its first answer.
+        // The client knows whether it uses RunCommand only after its first request.
         await superuser.AuthenticateAsync(cancellation);
         if (!superuser.ByCommands) return;
-        throw new StageException($"{NeedsTunnel(account)}.", $"install session-manager-plugin, then {Advice.Again}");
+        throw new StageException($"{NeedsTunnel(account)}.", $"install session-manager-plugin, then run {Advice.Again}");
     }
 
-    /// <summary>Deletes the user, if it exists, and ends every key that it made itself.</summary>
+    /// <summary>Deletes the user, if it exists, and invalidates every API key that the user created.</summary>
     public async Task DeleteUserAsync(string user, CancellationToken cancellation)
     {
-        // The keys are ended first, because a second run may not look for a user that is gone.
-        // They are ended again afterwards, because the user could make keys until it was deleted.
+        // Invalidate the keys before deleting the user, because a resumed run might skip a user that no longer exists. Invalidate them
+        // again afterwards, because the user could have created more keys in between.
         await superuser.InvalidateApiKeysOfAsync(user, cancellation);
         await superuser.DeleteUserAsync(user, cancellation);
         await superuser.InvalidateApiKeysOfAsync(user, cancellation);
     }
 
-    /// <summary>Ends, updates and makes the keys of one login.</summary>
-    /// <param name="users">Those of the login's two users that will go on existing.</param>
-    /// <returns>True when it has published a new key.</returns>
-    /// <exception cref="StageException">A key is needed, and requests go by RunCommand.</exception>
+    /// <summary>Invalidates, updates and creates the API keys of one login as needed.</summary>
+    /// <param name="users">The login's users, except any that are about to be deleted.</param>
+    /// <returns>True when a new key was published to SSM.</returns>
+    /// <exception cref="StageException">A new key is needed, but the client uses RunCommand instead of a tunnel.</exception>
     public async Task<bool> AlignAsync(string account, IReadOnlyList<NativeUser> users, CancellationToken cancellation)
     {
         var keys = await superuser.ApiKeysAsync(cancellation);
@@ -66,8 +67,8 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
     }
 
     /// <summary>
-    /// Ends, updates and makes the keys of all logins. When requests go by RunCommand, a key that is needed is not
-    /// made, and gives a warning.
+    /// Invalidates, updates and creates the API keys of all logins as needed. If the client uses RunCommand, this adds a warning instead of
+    /// creating a key.
     /// </summary>
     public async Task AlignAllAsync(CancellationToken cancellation)
     {
@@ -87,16 +88,16 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
             if (lack is null) continue;
 
             if (superuser.ByCommands)
-                _warnings.Add($"{NeedsTunnel(account)}: install session-manager-plugin, then {Advice.Deploy}");
+                _warnings.Add($"{NeedsTunnel(account)}: install session-manager-plugin, then run {Advice.Deploy}");
             else
                 await MakeAsync(account, lack, cancellation);
         }
     }
 
-    /// <summary>Reports what an earlier pass of the same run has changed, too.</summary>
+    /// <summary>Adds the key changes made earlier in the same run to the changes that are reported.</summary>
     public void IncludeChangesOf(AccountKeys earlier) => _changes.AddRange(earlier._changes);
 
-    /// <summary>Returns the outcome with the changes and the warnings of this object added.</summary>
+    /// <summary>Returns the outcome with the API key changes and warnings added.</summary>
     public StageOutcome AddTo(StageOutcome outcome)
     {
         outcome = outcome.Warn(Warnings);
@@ -106,8 +107,8 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
     }
 
     /// <summary>
-    /// Ends the keys that a deleted or disabled user made itself. Earlier releases, and people, end a user and leave
-    /// those keys working.
+    /// Invalidates the API keys created by users that are now deleted or disabled. Such keys stay valid when the user is deleted or
+    /// disabled by hand or by an earlier release.
     /// </summary>
     private async Task EndKeysOfEndedUsersAsync(
         IEnumerable<string> accounts,
@@ -121,11 +122,11 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
         foreach (var user in ended.Intersect(owners))
         {
             await superuser.InvalidateApiKeysOfAsync(user, cancellation);
-            _changes.Add($"ended those that {user} made");
+            _changes.Add($"invalidated the keys that user {user} created");
         }
     }
 
-    /// <summary>Ends the keys that must not work, and gives the others today's rights.</summary>
+    /// <summary>Invalidates the keys that should no longer work, and updates the permissions of the remaining keys.</summary>
     /// <returns>Null unless the published login needs a new key.</returns>
     private async Task<Lack?> TidyAsync(
         string account,
@@ -146,7 +147,7 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
         var kept = new Dictionary<string, NativeUser>();
         foreach (var (user, id) in ids)
         {
-            // The new key will take the place of this id.
+            // Skip this key id, because a new key will replace it.
             if (user == lack?.User.Username) continue;
 
             var trouble = TroubleOf(keys.GetValueOrDefault(id));
@@ -163,7 +164,7 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
         return lack;
     }
 
-    /// <returns>The user that the published login names; null unless that user may have a key.</returns>
+    /// <returns>The user of the login in SSM, or null if that user should not have an API key.</returns>
     private async Task<NativeUser?> PublishedHolderAsync(
         string account, Dictionary<string, NativeUser> holders, CancellationToken cancellation)
     {
@@ -173,7 +174,7 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
         return login is null ? null : holders.GetValueOrDefault(login.User);
     }
 
-    /// <returns>Null when this user's key works and is the published one.</returns>
+    /// <returns>Null when this user's key is valid and is published in SSM.</returns>
     private async Task<Lack?> LackAsync(
         string account,
         NativeUser user,
@@ -200,7 +201,7 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
     private async Task EndAsync(string account, List<ApiKeyInfo> keys, CancellationToken cancellation)
     {
         await superuser.InvalidateApiKeysAsync(keys.ConvertAll(key => key.Id), cancellation);
-        if (keys.Count > 0) _changes.Add($"ended {Words.Count(keys.Count, "key")} of {account}");
+        if (keys.Count > 0) _changes.Add($"invalidated {Words.Count(keys.Count, "key")} of {account}");
     }
 
     private async Task UpdateAsync(string account, ApiKeyInfo key, NativeUser holder, CancellationToken cancellation)
@@ -211,13 +212,13 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
         try
         {
             await superuser.UpdateApiKeyAsync(key.Id, rights.Roles, rights.Metadata(account), cancellation);
-            _changes.Add($"gave a key of {account} its present rights");
+            _changes.Add($"updated the permissions of a key of {account}");
         }
         catch (ElasticsearchException e)
             when (e.Status == HttpStatusCode.MethodNotAllowed || e.Reason.Contains("no handler found"))
         {
             _warnings.Add(
-                $"an API key of {account} keeps its former rights, "
+                $"an API key of {account} keeps its previous permissions, "
                 + "because Elasticsearch before 8.4 cannot change them: "
                 + $"rotate and retire the login, see {Advice.Docs("access")}");
         }
@@ -232,9 +233,9 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
         var key = await superuser.CreateApiKeyAsync(user, rights.Roles, rights.Metadata(account), days, cancellation);
         await _published.PublishAsync(account, user, key, cancellation);
 
-        _changes.Add($"made one for {account}");
+        _changes.Add($"created a key for {account}");
         if (lack.Why is not null)
-            _warnings.Add($"the API key of {account} {lack.Why}, and SSM has a new one: restart what uses it");
+            _warnings.Add($"the API key of {account} {lack.Why}, so Quorum stored a new key in SSM: restart the clients that use it");
     }
 
     private async Task<KeyRights> RightsAsync(NativeUser user, CancellationToken cancellation)
@@ -245,9 +246,9 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
     }
 
     private static string NeedsTunnel(string account) =>
-        $"{account} needs a new API key, and RunCommand would keep it in its history";
+        $"{account} needs a new API key. Creating it requires a tunnel, because RunCommand would keep the key in its history";
 
-    /// <summary>The user of the published login has no key that works.</summary>
-    /// <param name="Why">What became of the user's last key; null when it had none.</param>
+    /// <summary>Indicates that the user of the published login has no valid API key.</summary>
+    /// <param name="Why">What happened to the user's last key; null if the user never had a key.</param>
     private sealed record Lack(NativeUser User, string? Why);
 }

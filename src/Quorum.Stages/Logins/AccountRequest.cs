@@ -11,23 +11,23 @@ public enum AccountKind { Application, Reader, Shipper, Monitoring }
 
 public enum LoginAction { Create, Rotate, Retire, Remove }
 
-/// <summary>The checked parameters of the targets Application, Reader, Shipper and Monitoring.</summary>
-/// <param name="Name">Null lists the accounts.</param>
-/// <param name="Indices">What a reader may read, or a shipper may append to.</param>
+/// <summary>The validated parameters of the targets Application, Reader, Shipper and Monitoring.</summary>
+/// <param name="Name">The account's name, or null to list all accounts.</param>
+/// <param name="Indices">The indices that a reader may read, or that a shipper may append to.</param>
 public sealed partial record AccountRequest(
     AccountKind Kind, string? Name, LoginAction Action, IReadOnlyList<string> Indices)
 {
-    /// <summary>Null leaves an application the rights that it has, and gives a new one the narrow ones.</summary>
+    /// <summary>If null, an existing application keeps its permissions and a new application gets the narrow permissions.</summary>
     internal ApplicationRights? Rights { get; init; }
 
-    /// <summary>Null leaves a login with or without an API key, as it is.</summary>
+    /// <summary>If null, the login keeps its current API key setting.</summary>
     internal KeyChoice? Key { get; init; }
 
-    /// <exception cref="InputException">With every wrong value.</exception>
+    /// <exception cref="InputException">Some values are invalid. The exception lists all of them.</exception>
     public static AccountRequest Read(AccountKind kind, string? name, string? action, string? indices = null) =>
         Read(kind, name, action, indices, rights: null);
 
-    /// <exception cref="InputException">With every wrong value.</exception>
+    /// <exception cref="InputException">Some values are invalid. The exception lists all of them.</exception>
     internal static AccountRequest Read(
         AccountKind kind, string? name, string? action, string? indices, string? rights, string? key = null)
     {
@@ -38,8 +38,8 @@ public sealed partial record AccountRequest(
 
         var chosenAction = ReadAction(action, problems);
 
-        // Indices, rights and a key can be chosen only together with the action Create.
-        var conflict = chosenAction == LoginAction.Create ? null : $"leave it out with --login-action {action}";
+        // Indices, permissions and an API key can be specified only with the action Create.
+        var conflict = chosenAction == LoginAction.Create ? null : $"omit this option when you use --login-action {action}";
         var patterns = ReadIndices(kind, indices, conflict, problems);
         var chosenRights = ReadRights(rights, conflict, problems);
         var chosenKey = ReadKey(key, conflict, problems);
@@ -93,7 +93,7 @@ public sealed partial record AccountRequest(
     {
         if (key is null) return null;
 
-        // The message does not repeat a wrong value, because somebody may have pasted a key.
+        // The message does not repeat an invalid value, because the user may have pasted a real API key.
         var chosen = KeyChoice.Parse(key);
         if (chosen is null) problems.Add(new("LoginKey", InputProblem.Secret, $"expected {KeyChoice.Choices}"));
         else if (conflict is not null) problems.Add(new("LoginKey", key, conflict));
@@ -107,7 +107,9 @@ public sealed partial record AccountRequest(
     internal Advice AdviceTo(LoginAction action) =>
         action == LoginAction.Create ? Named : Named.With("--login-action", $"{action}".ToLowerInvariant());
 
-    /// <summary>The command with all its options. A key is chosen by a word, so none of them is a secret.</summary>
+    /// <summary>
+    /// The command with all its options. It contains no secret, because --login-key takes a setting and not the key itself.
+    /// </summary>
     internal Advice Typed
     {
         get

@@ -9,13 +9,14 @@ internal enum ApplicationRights
     Narrow,
 
     /// <summary>
-    /// Also allows rollover. Elasticsearch does not check the name of the new index, so it can be somebody else's.
+    /// Also allows rollover. Elasticsearch does not check the new index's name, so the application could create an index under another
+    /// application's name.
     /// </summary>
     Rollover,
 
     /// <summary>
-    /// Earlier releases gave these rights. Nobody can ask for them, but a login that has them keeps them, because its
-    /// program may use them.
+    /// The permissions that earlier releases granted. They can no longer be requested, but existing logins keep them because their
+    /// applications may depend on them.
     /// </summary>
     Wide,
 }
@@ -27,8 +28,7 @@ internal static class ApplicationRole
 
     public const string Choices = "narrow or rollover";
 
-    // The privilege manage is left out: rollover, clone, split, shrink and downsample make an index whose name nobody
-    // checks.
+    // The "manage" privilege is omitted: it allows rollover, clone, split, shrink and downsample, which can create an index with any name.
     private static readonly string[] Narrow =
     [
         "read", "write", "view_index_metadata", "monitor", "create_index", "delete_index", "auto_configure",
@@ -56,14 +56,14 @@ internal static class ApplicationRole
     }
 
     /// <summary>
-    /// Reads the rights from the role's mark and not from its privileges, because a privilege that somebody added by
-    /// hand must not count as one to keep.
+    /// Reads the permission level from the role's metadata. The role's actual privileges are ignored, so that a privilege added by hand is
+    /// not preserved.
     /// </summary>
     /// <param name="role">The role as the cluster stores it.</param>
     public static ApplicationRights RightsOf(JsonNode role) =>
         Parse(role["metadata"]?[ClusterRole.RightsKey]?.ToString()) ?? ApplicationRights.Wide;
 
-    /// <returns>Null unless it is one of <see cref="Choices"/>.</returns>
+    /// <returns>Null unless the word is one of <see cref="Choices"/>.</returns>
     public static ApplicationRights? Parse(string? word) => word?.ToLowerInvariant() switch
     {
         "narrow" => ApplicationRights.Narrow,

@@ -6,12 +6,12 @@ using Quorum.Logins;
 namespace Quorum.Secrets;
 
 /// <summary>
-/// Keeps accounts in the cluster and their logins in SSM. An account has two users that take turns, <c>shop-a</c> and
-/// <c>shop-b</c>, so that the old password works until every client has the new one. The login is published last, so it
-/// always works. Its API key, if it has one, follows it.
+/// Manages accounts in the cluster and their logins in SSM. An account alternates between two users, such as <c>shop-a</c> and
+/// <c>shop-b</c>, so that the old password works until every client has the new password. The login is written to SSM last, so the stored
+/// login is always valid. An API key is rotated together with its login.
 /// </summary>
 /// <param name="client">
-/// Needs <c>manage_security</c>; for <see cref="ListAsync"/>, only the right to read users.
+/// The client needs <c>manage_security</c>. For <see cref="ListAsync"/>, permission to read users is enough.
 /// </param>
 public sealed class ClusterAccounts(SecretStore store, SecretNames names, ElasticsearchClient client)
 {
@@ -20,16 +20,16 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
     internal const string DisabledKey = "quorum_disabled";
     internal const string OwnPasswordKey = "quorum_own_password";
 
-    // A user that somebody had disabled by hand stays so when its account comes back.
+    // Records who disabled a user. A user that was disabled by hand stays disabled when its account is declared again.
     internal const string ByQuorum = "by quorum", ByHand = "by hand";
 
     internal AccountKeys Keys { get; } = new(store, names, client, client.Clock);
 
-    /// <summary>Returns the accounts in the cluster, with their roles by name only. It reads no secret.</summary>
+    /// <summary>Returns the accounts in the cluster with the names of their roles. Reads no secrets.</summary>
     public async Task<IReadOnlyList<Account>> ListAsync(CancellationToken cancellation) =>
         Of(await client.UsersAsync([], cancellation));
 
-    /// <summary>The accounts that these users belong to.</summary>
+    /// <summary>Returns the accounts that these users belong to.</summary>
     internal static IReadOnlyList<Account> Of(IEnumerable<NativeUser> users) =>
     [
         .. users.Where(user => AccountOf(user) is not null).DistinctBy(AccountOf)
@@ -43,10 +43,10 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
             .OrderBy(account => account.Name, StringComparer.Ordinal),
     ];
 
-    /// <summary>Creates the account, or enables it and gives it these roles. An existing password stays.</summary>
-    /// <remarks>The rights of an existing <see cref="Account.Application"/> stay too.</remarks>
+    /// <summary>Creates the account, or enables it and updates its roles. An existing password is kept.</summary>
+    /// <remarks>An existing <see cref="Account.Application"/> also keeps its permissions.</remarks>
     /// <returns>False when nothing had to change.</returns>
-    /// <exception cref="StageException">Somebody else made a user of its name.</exception>
+    /// <exception cref="StageException">A user name that the account needs is taken by a user that Quorum did not create.</exception>
     public async Task<bool> EnsureAsync(Account account, CancellationToken cancellation)
     {
         if (account.Key is { IsWanted: true })
@@ -77,7 +77,7 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
         return roleChanged || usersChanged || loginChanged;
     }
 
-    /// <returns>False when every user was already as the account wants it.</returns>
+    /// <returns>False when all of the account's users were already up to date.</returns>
     private async Task<bool> UpdateUsersAsync(
         Account account, IReadOnlyList<NativeUser> users, CancellationToken cancellation)
     {
@@ -99,15 +99,15 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
             && !IsDisabled(user);
     }
 
-    /// <returns>False when the published login already names one of the users.</returns>
+    /// <returns>False when the login in SSM already belongs to one of the users.</returns>
     private async Task<bool> EnsureLoginAsync(
         Account account, IReadOnlyList<NativeUser> users, CancellationToken cancellation)
     {
         var login = await new LoginReader(store, names).CredentialsAsync(account.Name, cancellation);
         if (users.Any(user => user.Username == login?.User)) return false;
 
-        // A known password is used again. Running clients may hold one that only the cluster or only the login has
-        // lost.
+        // Reuse the password if SSM still has it. Running clients may still use it even though the cluster's user or the login parameter is
+        // missing.
         var name = login?.User ?? (users.Count == 1 ? users[0].Username : Twins(account.Name)[0]);
         var password = login?.Password
             ?? await store.ReadAsync(names.UserPassword(name), cancellation)
@@ -116,7 +116,7 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
         return true;
     }
 
-    /// <summary>An application whose rights nobody has chosen gets those that the cluster has for it.</summary>
+    /// <summary>Fills in an application's current permissions from the cluster if none were specified.</summary>
     internal async Task<Account> WithKeptRightsAsync(Account account, CancellationToken cancellation)
     {
         if (!account.KeepsItsRights) return account;
@@ -127,9 +127,7 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
         return account.WithRights(stored is null ? ApplicationRights.Narrow : ApplicationRole.RightsOf(stored));
     }
 
-    /// <summary>
-    /// Returns the applications that can log in and have the rights of an earlier release. It reads no secret.
-    /// </summary>
+    /// <summary>Returns the enabled applications that still have the wide permissions of an earlier release. Reads no secrets.</summary>
     internal async Task<IReadOnlyList<Account>> WideApplicationsAsync(CancellationToken cancellation)
     {
         var roles = await client.DefinitionsAsync("/_security/role", cancellation);
@@ -144,10 +142,10 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
     }
 
     /// <summary>
-    /// Adds the rights that an earlier release did not give. It changes only roles that commands made, because declared
-    /// roles follow their file.
+    /// Adds missing privileges to roles that an earlier release created. Only roles created by commands are changed, because declared roles
+    /// are updated from their file.
     /// </summary>
-    /// <param name="hasKibana">Readers get their rights in it.</param>
+    /// <param name="hasKibana">If true, readers also get access to Kibana.</param>
     /// <returns>The roles that changed.</returns>
     internal async Task<IReadOnlyList<string>> UpdateRolesAsync(bool hasKibana, CancellationToken cancellation)
     {
@@ -183,16 +181,17 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
             applications.Add(ClusterRole.InKibana);
     }
 
-    /// <summary>Publishes a new login. The former one works until <see cref="RetireAsync"/>.</summary>
+    /// <summary>Publishes a new login. The previous login works until <see cref="RetireAsync"/>.</summary>
     /// <returns>
-    /// False, with no new login, when the last rotation's former login still works: clients may depend on it.
+    /// False if the old login of the last rotation is not retired yet. No new login is created then, because clients may still use the old
+    /// login.
     /// </returns>
     public async Task<bool> RotateAsync(string account, CancellationToken cancellation)
     {
         var users = await UsersAsync(account, cancellation);
         if (users is not [var present])
         {
-            // The last rotation may have been interrupted before it had made its key.
+            // The last rotation may have been interrupted before it created the new API key.
             await Keys.AlignAsync(account, users, cancellation);
             return false;
         }
@@ -212,7 +211,7 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
         return users is [var only] ? only.Username : null;
     }
 
-    /// <summary>Finishes a rotation from this user to its twin, wherever an earlier run has ended.</summary>
+    /// <summary>Resumes an interrupted rotation from the given user to the account's other user.</summary>
     internal async Task FinishRotationAsync(string account, string former, CancellationToken cancellation)
     {
         var login = await new LoginReader(store, names).CredentialsAsync(account, cancellation);
@@ -227,10 +226,10 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
         await AlignKeysAsync(account, cancellation);
     }
 
-    /// <summary>Deletes the user that the published login does not name, and ends its API keys.</summary>
-    /// <returns>False when there is none.</returns>
+    /// <summary>Deletes the account's previous user after a rotation, and invalidates that user's API keys.</summary>
+    /// <returns>False when the account has no previous user.</returns>
     /// <exception cref="StageException">
-    /// The present API key was only made now, so no client can have it yet.
+    /// The current API key was only just created, so no client can have it yet.
     /// </exception>
     public async Task<bool> RetireAsync(string account, CancellationToken cancellation)
     {
@@ -244,16 +243,16 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
         var hasNewKey = await Keys.AlignAsync(account, users, cancellation);
         if (hasNewKey)
             throw new StageException(
-                $"Nothing was retired: {account} got its new API key only now, "
-                    + "so its clients still have the former one.",
-                $"restart what uses {account}, then {Advice.Again}");
+                $"Nothing was retired: the new API key of {account} was only just created, "
+                    + "so its clients still use the previous key.",
+                $"restart the clients that log in as {account}, then run {Advice.Again}");
 
         await Keys.AlignAsync(account, [.. users.Except([former])], cancellation);
         await DeleteUserAsync(former.Username, cancellation);
         return true;
     }
 
-    /// <summary>Deletes the account's login, own role and users, and ends its API keys. Its indices stay.</summary>
+    /// <summary>Deletes the account's login, own role and users, and invalidates its API keys. Its indices are kept.</summary>
     public async Task RemoveAsync(string account, CancellationToken cancellation)
     {
         var users = await UsersAsync(account, cancellation);
@@ -266,15 +265,15 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
 
         foreach (var role in OwnRoles(account)) await client.DeleteRoleAsync(role, cancellation);
 
-        // The users go last, because a second run needs them to find what an interrupted one left.
+        // Delete the users last. If this run is interrupted, the next run needs them to find the account.
         foreach (var user in users) await DeleteUserAsync(user.Username, cancellation);
     }
 
     /// <summary>
-    /// Shuts the account out until <see cref="EnsureAsync"/> is called. Its passwords and its own role stay, and it no
-    /// longer counts as declared.
+    /// Disables the account until <see cref="EnsureAsync"/> is called. The account keeps its passwords and its own role, but no longer
+    /// counts as declared.
     /// </summary>
-    /// <remarks>Its API keys end for good: Elasticsearch cannot suspend a key.</remarks>
+    /// <remarks>The account's API keys are invalidated permanently, because Elasticsearch cannot suspend a key.</remarks>
     internal async Task DisableAsync(string account, CancellationToken cancellation)
     {
         var users = await UsersAsync(account, cancellation);
@@ -322,7 +321,7 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
         if (foreign is null) return users;
 
         throw new StageException(
-            $"{account} needs the user {foreign.Username}, which somebody made by hand.",
+            $"The login {account} needs the user name {foreign.Username}, but a user with that name was already created by hand.",
             "choose another name, or delete that user");
     }
 

@@ -114,7 +114,7 @@ public sealed class ClusterUsers(SecretStore store, SecretNames names, LoginRead
         {
             throw new StageException(
                 $"The cluster refuses the new password of {login.User} ({login.PasswordParameter}): {e.Reason}",
-                "the former user stays in use; run it again");
+                "run the command again; the previous user stays in use until then");
         }
     }
 
@@ -136,9 +136,9 @@ public sealed class ClusterUsers(SecretStore store, SecretNames names, LoginRead
         {
             throw new StageException(
                 $"The cluster refuses the password of {login.User} in {login.PasswordParameter}: {e.Reason}",
-                $"delete that parameter, then {Advice.ProvisionInfra} sets a new password through the rescue login\n"
-                    + "or store the right one: aws ssm put-parameter --type SecureString --overwrite; "
-                    + "elasticsearch-reset-password on a node gives one");
+                $"delete that parameter, then set a new password through the rescue login by running {Advice.ProvisionInfra}\n"
+                    + $"or store the correct password: aws ssm put-parameter --type SecureString --overwrite; "
+                    + $"to get a valid password, log in to a node and run elasticsearch-reset-password");
         }
     }
 

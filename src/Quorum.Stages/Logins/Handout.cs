@@ -6,10 +6,8 @@ using Quorum.Settings;
 
 namespace Quorum.Logins;
 
-/// <summary>
-/// What an application's developers need to reach the cluster. It names the secret, and never holds it.
-/// </summary>
-/// <param name="caPem">Null when the cluster has no security.</param>
+/// <summary>The connection details for an application's developers. They include the names of the secrets, but never the values.</summary>
+/// <param name="caPem">Null when the cluster has security disabled.</param>
 internal sealed class Handout(QuorumSettings settings, InfraOutputs infra, string name, Uri address, string? caPem)
 {
     private static readonly (string File, string Resource, string Program)[] AllSamples =
@@ -25,7 +23,7 @@ internal sealed class Handout(QuorumSettings settings, InfraOutputs infra, strin
 
     public bool HasKey { get; init; }
 
-    /// <summary>Other logins get no samples, because those write and search.</summary>
+    /// <summary>Only applications get sample programs, because the samples need to both write and search.</summary>
     public bool IsApplication { get; init; }
 
     public (string Name, string Value)[] Facts =>
@@ -105,7 +103,7 @@ internal sealed class Handout(QuorumSettings settings, InfraOutputs infra, strin
         var key = infra.KmsKeyArn;
         if (key is null) yield break;
 
-        // The key may be used only through SSM, because it also encrypts the volumes and the snapshots.
+        // Allow the KMS key to be used only through SSM, because the same key also encrypts the volumes and the snapshots.
         var viaSsm = new Dictionary<string, string> { ["kms:ViaService"] = $"ssm.{infra.Region}.amazonaws.com" };
         var condition = new { StringEquals = viaSsm };
         yield return new { Effect = "Allow", Action = "kms:Decrypt", Resource = key, Condition = condition };
@@ -115,7 +113,7 @@ internal sealed class Handout(QuorumSettings settings, InfraOutputs infra, strin
     {
         var url = $"export ELASTICSEARCH_URL={_url}\n";
 
-        // The samples prefer a key, and the shell may still have the key of another login.
+        // Unset any API key that another login left in the shell, because the sample programs prefer a key to a password.
         var noKey = HasKey ? "" : "unset ELASTICSEARCH_API_KEY ELASTICSEARCH_API_KEY_PAIR\n";
         var exports = Parameters().Select(each => Export(Variable(each.Name), each.Parameter));
         return url + noKey + string.Concat(exports);

@@ -4,8 +4,8 @@ using Quorum.Foundation;
 
 namespace Quorum.Logins;
 
-/// <summary>Says in which indices some roles may read and write documents.</summary>
-/// <param name="definitions">All roles as the cluster has them, so a change by hand shows too.</param>
+/// <summary>Describes which indices a set of roles may read and write.</summary>
+/// <param name="definitions">All roles as they are stored in the cluster, including changes made by hand.</param>
 internal sealed class IndexAccess(JsonNode? definitions)
 {
     private static readonly string[] Reading = ["all", "read"], Writing = ["all", "write", "index", "create", "create_doc", "delete"];
@@ -29,7 +29,7 @@ internal sealed class IndexAccess(JsonNode? definitions)
                        select pattern;
         return Words.List(patterns.Distinct(), none: "nothing");
 
-        // An action stands for all that begin like it, so it may be narrower or wider than these actions.
+        // Elasticsearch treats an action name in a role as a prefix. Match both narrower and wider prefixes of these actions.
         bool Allows(string privilege) => named.Contains(privilege)
             || privilege.StartsWith(actions, StringComparison.Ordinal)
             || FileSystemName.MatchesSimpleExpression($"{privilege}*", actions);

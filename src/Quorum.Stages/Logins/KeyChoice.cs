@@ -7,16 +7,16 @@ namespace Quorum.Logins;
 /// <param name="Days">Null means that the keys do not expire.</param>
 internal sealed record KeyChoice(bool IsWanted, int? Days = null)
 {
-    /// <summary>The field of a user's metadata that holds the choice. A login without a key does not have it.</summary>
+    /// <summary>The user metadata field that stores the API key setting. It is absent for a login without a key.</summary>
     public const string Field = "quorum_api_key";
 
-    public const string Choices = "true, false, or the days until it expires, from 1d to 3650d";
+    public const string Choices = "true, false, or the key's lifetime in days, from 1d to 3650d";
 
     private const int MaxDays = 3650;
 
     public static KeyChoice None { get; } = new(IsWanted: false);
 
-    /// <returns>Null unless it is one of <see cref="Choices"/>.</returns>
+    /// <returns>Null unless the text is one of <see cref="Choices"/>.</returns>
     public static KeyChoice? Parse(string? text)
     {
         var word = text?.ToLowerInvariant();

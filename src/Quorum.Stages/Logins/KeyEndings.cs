@@ -6,7 +6,7 @@ using Quorum.Secrets;
 
 namespace Quorum.Logins;
 
-/// <summary>Finds when the logins' API keys end, and which logins have none that works.</summary>
+/// <summary>Finds out when the logins' API keys expire, and which logins lack a valid key.</summary>
 internal static class KeyEndings
 {
     public const string Kind = "api-key";
@@ -39,10 +39,10 @@ internal static class KeyEndings
         var key = keys.MaxBy(each => (each.Creation, !each.Invalidated));
         if (key is null || !key.WorksAt(now))
         {
-            Remedy replace = $"{account.Command}, then restart what uses it";
+            Remedy replace = $"{account.Command}, then restart the clients that use the key";
             if (key is { Invalidated: false }) return new(Kind, what, key.Expires, replace) { ByDeploy = true };
 
-            var why = key is null ? "the cluster has none" : "it was invalidated";
+            var why = key is null ? "it is missing from the cluster" : "it was invalidated";
             return new(Kind, what, At: null, replace) { ByDeploy = true, Why = why };
         }
 

@@ -7,8 +7,8 @@ using Quorum.Secrets;
 
 namespace Quorum.Logins;
 
-/// <summary>A copy of a user's roles, for its API key: a key cannot name a role, it can only hold one.</summary>
-/// <param name="Roles">The rights of each role, by its name.</param>
+/// <summary>A copy of a user's role definitions for its API key, because an API key cannot refer to a role by name.</summary>
+/// <param name="Roles">The definition of each role, by role name.</param>
 internal sealed record KeyRights(JsonObject Roles)
 {
     private const string HashField = "quorum_rights";
@@ -16,12 +16,12 @@ internal sealed record KeyRights(JsonObject Roles)
     // These fields are left out: they grant nothing, and a key must not have the metadata of a built-in role.
     private static readonly string[] Remarks = ["metadata", "transient_metadata", "description"];
 
-    // Elasticsearch rewrites the roles of a key, and before 8.5 it does not show them. So the key bears a hash of what
-    // it was given.
+    // A hash of the roles is stored in the key's metadata to detect changes. The roles cannot be compared directly, because Elasticsearch
+    // rewrites them and, before 8.5, does not return them.
     private string Hash => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(Roles.ToJsonString())));
 
     /// <param name="allRoles">
-    /// The roles as the cluster lists them. A missing role grants the key nothing, as it grants the user nothing.
+    /// The roles that exist in the cluster. Any of the user's roles that do not exist are skipped, because they grant nothing.
     /// </param>
     public static KeyRights Of(NativeUser user, JsonObject allRoles)
     {
@@ -37,7 +37,7 @@ internal sealed record KeyRights(JsonObject Roles)
 
     public bool AreThoseOf(ApiKeyInfo key) => key.Metadata?[HashField]?.ToString() == Hash;
 
-    /// <summary>Returns the metadata for a key of this login that has these rights.</summary>
+    /// <summary>Returns the metadata for an API key of this login with these permissions.</summary>
     public JsonObject Metadata(string account) => new()
     {
         ["managed_by"] = "quorum",

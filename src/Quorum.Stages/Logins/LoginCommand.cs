@@ -10,10 +10,10 @@ using Quorum.Settings;
 
 namespace Quorum.Logins;
 
-/// <summary>Lets an application, a shipper, a collector or a reader in, changes its password and API key, or shuts it out.</summary>
+/// <summary>Creates, rotates, retires or removes the login of an application, shipper, metrics collector or reader.</summary>
 internal abstract record LoginCommand : Command
 {
-    /// <summary>The options, read and checked.</summary>
+    /// <summary>The parsed and validated options.</summary>
     private AccountRequest Request { get => field ??= Read(); init; }
 
     private string Verb => Request.Kind switch
@@ -24,7 +24,7 @@ internal abstract record LoginCommand : Command
         _ => "read",
     };
 
-    /// <summary>Returns the command for a request that is read already.</summary>
+    /// <summary>Returns the command for a request that has already been parsed.</summary>
     public static LoginCommand For(AccountRequest request)
     {
         LoginCommand command = request.Kind switch
@@ -42,13 +42,13 @@ internal abstract record LoginCommand : Command
         { Name: null } => "would list who has a login",
         { Key.IsWanted: true } => $"would create or update the role, user, login and API key of {request.Name}",
         { Key.IsWanted: false } =>
-            $"would create or update the role, user and login of {request.Name}, and end its API key",
+            $"would create or update the role, user and login of {request.Name}, and invalidate its API key",
         { Rights: { } rights } =>
-            $"would create or update the login of {request.Name}, with the rights \"{ApplicationRole.Word(rights)}\"",
+            $"would create or update the login of {request.Name}, with the permissions \"{ApplicationRole.Word(rights)}\"",
         { Action: LoginAction.Create } => $"would create or update the role, user and login of {request.Name}",
-        { Action: LoginAction.Rotate } => $"would give {request.Name} a new login, and keep the former one working",
-        { Action: LoginAction.Retire } => $"would delete the former login of {request.Name}",
-        _ => $"would delete the role, users and login of {request.Name}, and no index",
+        { Action: LoginAction.Rotate } => $"would give {request.Name} a new login, and keep the previous login working",
+        { Action: LoginAction.Retire } => $"would delete the previous login of {request.Name}",
+        _ => $"would delete the role, users and login of {request.Name}, but keep all indices",
     });
 
     public override Advice Finish => Request.Typed;
@@ -56,8 +56,8 @@ internal abstract record LoginCommand : Command
     public override void Check() => _ = Request;
 
     /// <summary>
-    /// A call that was refused leaves a login half made. The command's own refusals do not, but what an interrupted run
-    /// has left stays recorded for as long as the login still takes that change.
+    /// Returns whether the failure leaves unfinished work. A failed API call does, because the login may be half created. A refusal by this
+    /// command does only if it was resuming an interrupted change that can still be applied to the login.
     /// </summary>
     public override async Task<bool> LeavesWorkAsync(CommandRun run, Exception failure)
     {
@@ -111,7 +111,7 @@ internal abstract record LoginCommand : Command
         if (Request is { Kind: AccountKind.Reader, Action: LoginAction.Create or LoginAction.Rotate })
         {
             var reading = Handout.CommandToRead(run.Settings, cluster.Infra, cluster.Secrets.Names.Login(name));
-            run.Output.Say($"To pass the login on to a person without AWS rights, read it: {reading}");
+            run.Output.Say($"To give the login to a person without AWS permissions, read it with: {reading}");
         }
 
         return accounts.Keys.AddTo(outcome);
@@ -134,11 +134,11 @@ internal abstract record LoginCommand : Command
             Show(account.Name, account.Roles, key + state);
         }
 
-        // Elastic's other built-in users are for its own products, and have dozens of patterns.
+        // Hide all built-in users except "elastic". They belong to Elastic's own products and have dozens of index patterns.
         var others = users.Where(user => ClusterAccounts.AccountOf(user) is null)
             .Where(user => user.Username == "elastic" || user.Metadata["_reserved"] is null)
             .OrderBy(user => user.Username, StringComparer.Ordinal);
-        run.Output.Say("Quorum's own users, and those that were made by hand:");
+        run.Output.Say("Quorum's own users, and users that were created by hand:");
         foreach (var user in others) Show(user.Username, user.Roles, user.Enabled ? "" : " (disabled)");
 
         var outcome = Outcome(changed: false, Words.Count(accounts.Count, "login"));
@@ -163,14 +163,14 @@ internal abstract record LoginCommand : Command
         return Request.Rights is { } rights ? account.WithRights(rights) : account;
     }
 
-    /// <summary>Refuses to change a login that <c>users.yml</c> declares, or one of another kind.</summary>
+    /// <summary>Refuses to change a login that is declared in <c>users.yml</c> or belongs to another kind of account.</summary>
     private void RequireOwnName(Account present, Account wanted)
     {
         var name = present.Name;
         var changesEntry = Request.Indices.Count > 0 || Request.Rights is not null || Request.Key is not null;
         if (present.Declared && (Request.Action == LoginAction.Remove || changesEntry))
             throw new StageException(
-                $"{name} is declared in cluster/users.yml.", $"change it there, then {Advice.Deploy}");
+                $"{name} is declared in cluster/users.yml.", $"change it there, then run {Advice.Deploy}");
 
         if (present.Target == wanted.Target) return;
 
@@ -182,7 +182,7 @@ internal abstract record LoginCommand : Command
             _ => "a reader",
         };
         throw new StageException(
-            $"A login named {name} exists already. It belongs to {owner}, so {Name} cannot use or change it.",
+            $"A login named {name} exists already. It belongs to {owner}, so the {Name} command cannot use or change it.",
             $"choose another name, or change that login with {Advice.To(present.Target)}");
     }
 
@@ -207,7 +207,7 @@ internal abstract record LoginCommand : Command
         if (changesLife)
         {
             var rotate = Request.AdviceTo(LoginAction.Rotate);
-            outcome = outcome.Warn($"only its next API key gets the new life: {rotate}");
+            outcome = outcome.Warn($"the new lifetime applies only to the login's next API key; to create that key now, run {rotate}");
         }
 
         return account.Rights is { } kind ? outcome.With("Rights", ApplicationRole.Word(kind)) : outcome;
@@ -218,7 +218,7 @@ internal abstract record LoginCommand : Command
         var example = Request.Kind == AccountKind.Shipper
             ? "--shipper-indices \"logs-*\""
             : "--reader-indices \"shop-*\"";
-        return new([new($"{Request.Kind}Indices", "", $"expected what {wanted.Name} may {Verb}, e.g. {example}")]);
+        return new([new($"{Request.Kind}Indices", "", $"expected the indices that {wanted.Name} may {Verb}, e.g. {example}")]);
     }
 
     private async Task<StageOutcome> ChangeAsync(
@@ -228,10 +228,10 @@ internal abstract record LoginCommand : Command
         if (present is null && Request.Action == LoginAction.Remove && run.Work.Resumed is not null)
             return Outcome(changed: false, $"the interrupted run has removed {name} already");
         if (present is null)
-            throw new StageException($"{name} has no login.", $"{Advice.To(Name)} lists those that exist");
+            throw new StageException($"{name} has no login.", $"to list the existing logins, run {Advice.To(Name)}");
         if (present.IsDisabled && Request.Action != LoginAction.Remove)
             throw new StageException(
-                $"{name} is disabled.", $"put it back into cluster/users.yml, then {Advice.Deploy}");
+                $"The login {name} is disabled.", $"put it back into cluster/users.yml, then run {Advice.Deploy}");
 
         switch (Request.Action)
         {
@@ -239,7 +239,7 @@ internal abstract record LoginCommand : Command
                 return await RotateAsync(run, accounts, name);
             case LoginAction.Retire:
                 var hadFormer = await accounts.RetireAsync(name, cancellation);
-                return Outcome(hadFormer, $"only the present login of {name} works");
+                return Outcome(hadFormer, $"only the current login of {name} works");
             default:
                 await accounts.RemoveAsync(name, cancellation);
                 return Outcome(changed: true, $"{name} can no longer log in; no index was deleted");
@@ -247,11 +247,12 @@ internal abstract record LoginCommand : Command
     }
 
     /// <summary>
-    /// The goal is the user that is replaced. With two users, nothing else says which of them is the new one.
+    /// Rotates the login. The user being replaced is recorded first, because a resumed run could not otherwise know which of the two users
+    /// is new.
     /// </summary>
     private async Task<StageOutcome> RotateAsync(CommandRun run, ClusterAccounts accounts, string name)
     {
-        Remedy retire = $"restart what uses {name}, then {Request.AdviceTo(LoginAction.Retire)}";
+        Remedy retire = $"restart the clients that log in as {name}, then run {Request.AdviceTo(LoginAction.Retire)}";
         if (run.Work.Resumed?.Goal is { } former)
         {
             await accounts.FinishRotationAsync(name, former, run.Cancellation);
@@ -263,10 +264,10 @@ internal abstract record LoginCommand : Command
 
             if (!await accounts.RotateAsync(name, run.Cancellation))
                 throw new StageException(
-                    $"The last rotation of {name} is not finished: clients may use either login.", retire);
+                    $"The last rotation of {name} is not finished: clients may still use the previous login.", retire);
         }
 
-        return Outcome(changed: true, $"{name} has a new login; the former one still works").Advising(retire);
+        return Outcome(changed: true, $"{name} has a new login; the previous login still works").Advising(retire);
     }
 
     private async Task<StageOutcome> HandOutAsync(
@@ -288,8 +289,8 @@ internal abstract record LoginCommand : Command
         outcome = outcome.With([.. handout.Facts.Select(fact => KeyValuePair.Create(fact.Name, fact.Value))]);
         if (endpoint is not null || run.Settings.Cloud == CloudKind.Local) return outcome;
         return outcome.Warn(
-            "this is one node's address, and the security group does not open it: "
-                + "set loadBalancer=true in InfraOptions");
+            "the address shown is that of a single node, which the clients security group cannot reach: "
+                + "set \"loadBalancer\": true in InfraOptions");
     }
 
     private static async Task<Uri> FirstNodeAsync(ProvisionedCluster cluster, CancellationToken cancellation)

@@ -4,7 +4,7 @@ using Quorum.Secrets;
 
 namespace Quorum.Logins;
 
-/// <summary>Gives a cluster Quorum's own users.</summary>
+/// <summary>Provides access to Quorum's own Elasticsearch users from a cluster's secrets.</summary>
 internal static class LoginExtensions
 {
     extension(ClusterSecrets secrets)

@@ -3,7 +3,7 @@ using Quorum.Running;
 
 namespace Quorum.Logins;
 
-/// <summary>Gives a metrics collector a login that sees statistics and no document. Without a name, it lists the logins.</summary>
+/// <summary>Gives a metrics collector a login that can read statistics but no documents. Without a name, it lists the logins.</summary>
 internal sealed record MonitoringCommand(string? MonitoringName, string? LoginAction, string? LoginKey) : LoginCommand
 {
     public override string Example => "--monitoring-name prometheus";

@@ -3,15 +3,15 @@ using Quorum.Secrets;
 namespace Quorum.Logins;
 
 /// <summary>
-/// The role of a metrics collector. Their manuals ask for the privilege <c>monitor</c>, but that includes the list of
-/// running tasks, where a write shows its document.
+/// The role of a metrics collector. It omits the <c>monitor</c> privilege that collectors usually require, because that privilege can list
+/// running tasks, which reveal the documents being written.
 /// </summary>
 internal static class MonitoringRole
 {
     private static readonly string[] OnTheCluster =
     [
         "cluster:monitor/nodes/info", "cluster:monitor/nodes/stats", "cluster:monitor/stats", "cluster:monitor/settings",
-        "cluster:monitor/allocation/stats", // a node asks for these in the user's name, to answer for its own statistics
+        "cluster:monitor/allocation/stats", // a node requests these on the user's behalf when it collects node statistics
         "cluster:monitor/state", // _cat/shards reads it
         "cluster:admin/repository/get", "cluster:admin/snapshot/get", "cluster:admin/slm/stats", "cluster:admin/slm/status",
     ];
