@@ -5,8 +5,8 @@ using Quorum.Secrets;
 namespace Quorum.Logins;
 
 /// <summary>
-/// What SSM knows of a login's API keys: the present one in both forms, and for each of its two users the id of the key
-/// that may work. A restore changes the cluster and not SSM, so SSM decides which keys have ended.
+/// The SSM parameters for a login's API keys: the current key (Base64-encoded and as an id:key pair), and the id of the valid key of each
+/// of the login's two users. SSM decides which keys are valid, because a snapshot restore changes the cluster but not SSM.
 /// </summary>
 internal sealed class PublishedKeys(SecretStore store, SecretNames names)
 {
@@ -14,7 +14,7 @@ internal sealed class PublishedKeys(SecretStore store, SecretNames names)
     public static bool IsAboutAKey(string parameter) =>
         parameter.Split('/') is [.., "api-key-ids", _] or [.., "api-key-pair"];
 
-    /// <summary>The logins that have anything of a key in SSM.</summary>
+    /// <summary>Returns the logins that have any API key parameter in SSM.</summary>
     public async Task<IReadOnlyList<string>> AccountsAsync(CancellationToken cancellation)
     {
         var parameters = await store.NamesAsync(names.Logins, cancellation);
@@ -36,7 +36,8 @@ internal sealed class PublishedKeys(SecretStore store, SecretNames names)
     }
 
     /// <summary>
-    /// Writes the id first, because a key that a client can read must never look like one that has ended.
+    /// Stores a new API key in SSM. The id is written first, so that a key that clients can already read is never mistaken for a retired
+    /// key.
     /// </summary>
     public async Task PublishAsync(string account, string user, NewApiKey key, CancellationToken cancellation)
     {
@@ -46,7 +47,7 @@ internal sealed class PublishedKeys(SecretStore store, SecretNames names)
         await store.WriteSecretAsync(names.ApiKey(account), Encoded(pair), overwrite: true, cancellation);
     }
 
-    /// <summary>Finishes a publication that was interrupted between the two forms.</summary>
+    /// <summary>Writes the Base64-encoded key if an interrupted run stored only the id:key pair.</summary>
     /// <returns>False when SSM does not have this key's secret.</returns>
     public async Task<bool> CompleteAsync(string account, string id, CancellationToken cancellation)
     {

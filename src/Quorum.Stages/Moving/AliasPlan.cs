@@ -7,8 +7,8 @@ using Quorum.Snapshots;
 namespace Quorum.Moving;
 
 /// <summary>
-/// Says how the last round gives each alias the meaning that it has on the old cluster. An alias may also be on indices that
-/// have moved earlier, or that move later. It makes no call itself.
+/// Plans the alias changes with which the last round of a move reproduces the old cluster's aliases. An alias may also point to indices
+/// that were moved earlier or will be moved later. This class sends no requests.
 /// </summary>
 internal sealed class AliasPlan
 {
@@ -34,7 +34,7 @@ internal sealed class AliasPlan
 
     public List<Obstacle> Obstacles { get; } = [];
 
-    /// <summary>A sentence for each alias that will mean less here.</summary>
+    /// <summary>A warning for each alias that will be missing, incomplete or different on this cluster.</summary>
     public List<string> Shortfalls { get; } = [];
 
     /// <param name="there">The alias's indices on the old cluster.</param>
@@ -44,15 +44,17 @@ internal sealed class AliasPlan
         var here = _plan.Site.Aliases.GetValueOrDefault(alias, []).ToHashSet();
         if (_plan.Request.LeavesOut(alias))
         {
-            Shortfalls.Add($"the alias {alias} is left out");
+            Shortfalls.Add($"the alias {alias} is excluded from the move");
             return;
         }
 
-        // A last round that was interrupted has given its aliases, and the old cluster may have gone on.
+        // An interrupted last round may have added aliases that the old cluster has removed since. Remove them here too.
         Actions.AddRange(here.Where(_moving.Contains).Except(names).Select(index => Action("remove", index, alias, [])));
         if (names.Any(_moving.Contains)) Join(alias, there, here);
         else if (WritesElsewhere(alias, there, here))
-            Shortfalls.Add($"the alias {alias} has another write index here; it came with an earlier move, and stays as it is");
+            Shortfalls.Add(
+                $"the alias {alias} has a different write index here than on the old cluster; "
+                    + "it is left unchanged, because an earlier move created it");
     }
 
     private void Join(string alias, List<IndexDescription> there, HashSet<string> here)
@@ -69,12 +71,12 @@ internal sealed class AliasPlan
             return;
         }
 
-        // An alias that has gone on here, as by a rollover, keeps its write index.
+        // If the alias has gained indices on this cluster, for example by a rollover, it keeps its write index.
         var follows = others.Count == 0 || takesWrites;
         var absent = names.Where(index => !_moving.Contains(index) && !earlier.Contains(index)).ToList();
         foreach (var index in there.Where(index => _moving.Contains(index.Name) || (follows && earlier.Contains(index.Name))))
         {
-            // The only index of an alias takes its writes, unless it says otherwise.
+            // An alias with a single index writes to that index unless is_write_index is false.
             var options = index.Aliases[alias]!.DeepClone().AsObject();
             if (absent.Count > 0 && index.Name != writer) options[Writes] = false;
             Actions.Add(Action("add", index.Name, alias, options));
@@ -83,26 +85,30 @@ internal sealed class AliasPlan
         if (absent.Count == 0) return;
 
         var refusal = writer is not null && absent.Contains(writer) && follows ? " and refuses writes" : "";
-        Shortfalls.Add($"the alias {alias} finds less here{refusal} until you also move {RestoreSelection.Listed(absent)}");
+        Shortfalls.Add($"the alias {alias} returns fewer documents here{refusal} until you also move {RestoreSelection.Listed(absent)}");
     }
 
-    /// <summary>Either cluster may have changed such an alias on purpose, so it is only named.</summary>
+    /// <summary>
+    /// Returns whether a previously moved alias has different write indices on the two clusters. This only causes a warning, because the
+    /// change may be intentional.
+    /// </summary>
     private bool WritesElsewhere(string alias, List<IndexDescription> there, HashSet<string> here)
     {
         if (!here.IsSubsetOf(there.Select(index => index.Name)) || !here.All(HasMoved)) return false;
 
-        // While its write index stays behind, the alias should refuse writes here.
+        // If the alias's write index has not been moved, the alias is expected to reject writes on this cluster.
         var expected = WriterOf(alias, there) is { } writer && here.Contains(writer) ? writer : null;
         return expected != WriterOf(alias, [.. here.Select(index => _plan.Here[index])]);
     }
 
     private Obstacle? WhyTaken(string alias, List<string> rivals)
     {
-        // A copy of that name has lost its original, and goes first.
+        // A copied index with the alias's name is no conflict: its original was deleted, so the copy is deleted before aliases are added.
         var isIndex = _plan.Site.Names.Contains(alias) && !_plan.Site.Aliases.ContainsKey(alias) && !_copies.Contains(alias);
         if (isIndex)
         {
-            const string what = "it is an alias on the old cluster, but not here; an early write does that";
+            const string what = "it is an alias on the old cluster, but an index or data stream here; "
+                + "a client may have written to this cluster too early";
             var isStream = _plan.Site.Indices.Keys.Any(index => RestoreSelection.StreamOf(index) == alias);
             return new(alias, what, Obstacle.Delete(alias, isStream ? "/_data_stream" : ""));
         }
@@ -111,8 +117,8 @@ internal sealed class AliasPlan
 
         var body = new JsonObject { ["actions"] = new JsonArray([.. rivals.Select(index => Action("remove", index, alias, []))]) };
         var remove = Superuser.Curl("POST", "/_aliases").With("--curl-body", body.ToJsonString());
-        Remedy remedy = $"if no application needs it there, take it off: {remove}";
-        return new(alias, $"this alias of the old cluster is in use here, on {RestoreSelection.Listed(rivals)}", remedy);
+        Remedy remedy = $"if no application needs the alias on this cluster, remove it: {remove}";
+        return new(alias, $"this alias of the old cluster already exists here, and points to {RestoreSelection.Listed(rivals)}", remedy);
     }
 
     private bool HasMoved(string index) => _plan.Site.Indices.TryGetValue(index, out var here) && _old.OriginalOf(here) is not null;

@@ -5,11 +5,14 @@ using Quorum.Snapshots;
 
 namespace Quorum.Moving;
 
-/// <summary>Gives the copies what their originals have got since a snapshot. Copies that lack the same setting share a request.</summary>
+/// <summary>
+/// Updates the copied indices with the settings and mappings that changed on the old cluster after the snapshot. Indices that need the same
+/// setting are updated in one request.
+/// </summary>
 internal sealed class CatchUp(ElasticsearchClient client, RestoreWatch watch, Action<string> warn, CancellationToken cancellation)
 {
     /// <param name="unknown">The settings that the nodes do not know.</param>
-    /// <returns>The copies that lacked a setting.</returns>
+    /// <returns>The copied indices whose settings were out of date.</returns>
     public async Task<List<string>> SettingsAsync(IReadOnlyList<DefinitionGap> gaps, IReadOnlySet<string> unknown)
     {
         var changes = gaps.SelectMany(gap => gap.Settings, (gap, setting) => new Change(gap.Copy.Name, setting.Key, setting.Value))
@@ -35,7 +38,7 @@ internal sealed class CatchUp(ElasticsearchClient client, RestoreWatch watch, Ac
         return [.. IndicesOf(changes)];
     }
 
-    /// <returns>The copies that did not take their original's mappings.</returns>
+    /// <returns>An obstacle for each copied index that rejected the mappings of its original.</returns>
     public async Task<List<Obstacle>> MappingsAsync(IEnumerable<DefinitionGap> gaps)
     {
         var refused = new List<Obstacle>();
@@ -61,7 +64,7 @@ internal sealed class CatchUp(ElasticsearchClient client, RestoreWatch watch, Ac
         if (refusal is null) return;
 
         var settings = RestoreSelection.Listed(changes.Select(change => change.Setting));
-        warn($"{RestoreSelection.Listed(IndicesOf(changes))} did not take the old cluster's {settings}: {refusal}");
+        warn($"the old cluster's value of {settings} could not be applied to {RestoreSelection.Listed(IndicesOf(changes))}: {refusal}");
     }
 
     private static IEnumerable<string> IndicesOf(List<Change> changes) => changes.Select(change => change.Index).Distinct();

@@ -4,15 +4,17 @@ using Quorum.Snapshots.Choice;
 
 namespace Quorum.Moving;
 
-/// <summary>What a copy lacks of the settings and mappings that its original has now.</summary>
+/// <summary>The differences in settings and mappings between a copied index and its original on the old cluster.</summary>
 internal sealed record DefinitionGap(IndexDescription Copy, IndexDescription Original)
 {
-    /// <summary>Between rounds, a lifecycle policy would roll the copy over or delete it.</summary>
+    /// <summary>
+    /// This setting is withheld until the last round, because a lifecycle policy could roll over or delete the copied index.
+    /// </summary>
     public const string Policy = "index.lifecycle.name";
 
     private const string RolledOver = "index.lifecycle.indexing_complete";
 
-    /// <summary>Elasticsearch or the move keeps these for itself.</summary>
+    /// <summary>Settings that are never copied, because Elasticsearch or the move itself manages them.</summary>
     private static readonly string[] Own =
     [
         "index.uuid", "index.history.uuid", "index.provided_name", OldState.Created, "index.number_of_shards", "index.version.*",
@@ -20,15 +22,19 @@ internal sealed record DefinitionGap(IndexDescription Copy, IndexDescription Ori
         MoveMark.Setting,
     ];
 
-    /// <summary>Null unless the original has more replicas than this cluster has nodes for.</summary>
+    /// <summary>The reduced replica count if this cluster has too few nodes for the original's replicas; otherwise null.</summary>
     public int? FittingReplicas { get; init; }
 
     public bool HasOtherMappings => !JsonNode.DeepEquals(Copy.Definition.Mappings, Original.Definition.Mappings);
 
-    /// <summary>No request removes a field, or sets the time of a rollover, from which a lifecycle policy counts.</summary>
+    /// <summary>
+    /// True when the index must be restored again. No API can remove a mapped field or set the rollover time that a lifecycle policy uses.
+    /// </summary>
     public bool NeedsRestore => HasOtherMappings || Copy.Definition[RolledOver] != Original.Definition[RolledOver];
 
-    /// <summary>The settings to put, where null removes one. The copy is to have no lifecycle policy yet.</summary>
+    /// <summary>
+    /// The settings to update on the copied index. A null value removes a setting. The lifecycle policy stays unset for now.
+    /// </summary>
     public IEnumerable<KeyValuePair<string, JsonNode?>> Settings =>
         from setting in Original.Settings.All.Keys.Union(Copy.Settings.All.Keys)
         let wanted = Wanted(setting)
@@ -37,7 +43,9 @@ internal sealed record DefinitionGap(IndexDescription Copy, IndexDescription Ori
 
     public static bool IsOwn(string setting) => Own.Any(pattern => MoveRequest.Matches(pattern, setting));
 
-    /// <summary>Returns the mappings to put. Elasticsearch merges them, so a removed runtime field has to be named.</summary>
+    /// <summary>
+    /// Returns the mappings to send. Elasticsearch merges mappings, so a removed runtime field must be set to null explicitly.
+    /// </summary>
     public JsonObject Mappings()
     {
         var mappings = Original.Definition.Mappings.DeepClone().AsObject();

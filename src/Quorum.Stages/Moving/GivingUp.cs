@@ -6,7 +6,7 @@ using Quorum.Snapshots;
 
 namespace Quorum.Moving;
 
-/// <summary>Ends a move without a last round. It needs neither the old cluster nor its snapshots.</summary>
+/// <summary>Abandons a move without running its last round. This needs neither the old cluster nor its snapshots.</summary>
 internal sealed class GivingUp(CommandRun run, ElasticsearchClient client, MoveRequest request)
 {
     private const string Name = "MoveIn";
@@ -24,19 +24,19 @@ internal sealed class GivingUp(CommandRun run, ElasticsearchClient client, MoveR
         {
             if (!run.Settings.Consent.Confirms(confirm))
                 throw new StageException(
-                    $"Nothing was changed. This {Outlook(move)}.",
-                    $"if you want that: {run.Settings.Consent.Confirming}");
+                    $"Nothing was changed. This command needs confirmation, because it {Outlook(move)}.",
+                    $"to confirm: {run.Settings.Consent.Confirming}");
 
             outcome = Deletes ? await DeleteAsync(move) : await KeepAsync(move, copies);
         }
 
-        // A round that was killed has left the old cluster's repository registered.
+        // Unregister the old cluster's snapshot repository, which an interrupted round leaves behind.
         foreach (var from in run.Work.Met(Meeting.Drops).Select(round => round.ValueOf("--move-from")).OfType<string>())
             await client.DeleteRepositoryAsync(RestoreSource.NameOf(from), run.Cancellation);
         return outcome;
     }
 
-    private string Outlook(OpenMove move) => Deletes ? $"would delete {move}" : $"would end all rounds, and allow writes to {move}";
+    private string Outlook(OpenMove move) => Deletes ? $"would delete {move}" : $"would give up the move and allow writes to {move}";
 
     private async Task<List<IndexSettings>> CopiesAsync()
     {
@@ -55,7 +55,7 @@ internal sealed class GivingUp(CommandRun run, ElasticsearchClient client, MoveR
 
         throw new MoveRefusedException(
             $"Nothing was deleted, because {RestoreSelection.Listed(used)} may hold writes that only this cluster has.",
-            $"keep it: {OpenMove.Keeping(used)}, then {Advice.Again}");
+            $"keep that data with {OpenMove.Keeping(used)}, then run {Advice.Again}");
 
         bool MayHaveWrites(IndexSettings copy)
         {
@@ -76,6 +76,6 @@ internal sealed class GivingUp(CommandRun run, ElasticsearchClient client, MoveR
         foreach (var closed in copies.Where(copy => copy.IsClosed)) await client.OpenIndexAsync(closed.Name, run.Cancellation);
         await client.ChangeSettingsOfAsync(move.Indices, MoveMark.Release, run.Cancellation);
         return StageOutcome.Changed(Name, $"gave the move up; ready for writes: {move}")
-            .Warn("later writes of the old cluster, its aliases and its lifecycle policies have not come");
+            .Warn("the old cluster's later writes, aliases and lifecycle policies were not copied");
     }
 }

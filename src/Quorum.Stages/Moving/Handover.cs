@@ -3,22 +3,26 @@ using Quorum.Snapshots.Choice;
 
 namespace Quorum.Moving;
 
-/// <summary>Gives the proved copies what the rounds have held back. Without the old cluster, the last restore has brought it.</summary>
+/// <summary>
+/// Adds aliases and lifecycle policies to the copied indices after they are verified. If the old cluster's address was not given, the last
+/// restore brings these from the snapshot instead.
+/// </summary>
 internal sealed class Handover(ElasticsearchClient client, MovePlan plan, Action<string> warn, CancellationToken cancellation)
 {
     public async Task GiveAliasesAsync()
     {
         if (plan.Old is null)
         {
-            if (!plan.TakesSnapshotsAliases) warn("no alias came, because this cluster has its own; add them with POST /_aliases");
+            if (!plan.TakesSnapshotsAliases)
+                warn("no aliases were restored, because this cluster already has its own; add the missing aliases with POST /_aliases");
             return;
         }
 
-        // An application that has started early may have taken a name since the plan.
+        // Check the alias names again: an application that started too early may have created an index since the plan was made.
         var site = plan.Site with { Aliases = await client.AliasesAsync(cancellation), Names = await client.NamesInUseAsync(cancellation) };
         var aliases = new AliasPlan(plan with { Site = site }, plan.Old);
         if (aliases.Obstacles.Count > 0)
-            throw MoveRefusedException.For("No index takes writes yet, because these names are taken:", aliases.Obstacles, plan);
+            throw MoveRefusedException.For("The indices still refuse writes, because these names are taken:", aliases.Obstacles, plan);
 
         if (aliases.Actions.Count > 0) await client.ChangeAliasesAsync(aliases.Actions, cancellation);
     }

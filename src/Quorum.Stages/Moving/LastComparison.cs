@@ -5,12 +5,12 @@ using Quorum.Snapshots;
 
 namespace Quorum.Moving;
 
-/// <summary>Holds each copy of the last round to the <see cref="MoveProof"/>, and says what was compared.</summary>
-/// <param name="origins">Those of the copies that this round has restored.</param>
+/// <summary>Verifies each copied index with <see cref="MoveProof"/> in the last round, and reports what was compared.</summary>
+/// <param name="origins">The recovery sources of the shards that this round has restored.</param>
 internal sealed class LastComparison(
     ElasticsearchClient client, MovePlan plan, ILookup<string, ShardOrigin> origins, CancellationToken cancellation)
 {
-    /// <summary>The old cluster is asked once more, so that a writer that is still running shows.</summary>
+    /// <summary>Returns the differences. The old cluster is queried again to detect clients that are still writing to it.</summary>
     public async Task<List<Obstacle>> DifferencesAsync(List<IndexSettings> copies, OldCluster? cluster)
     {
         var primaries = await client.PrimaryFactsAsync(copies, cancellation);
@@ -22,7 +22,7 @@ internal sealed class LastComparison(
         return
         [
             .. copies.Select(DifferenceOf).OfType<Obstacle>(),
-            .. made.Select(index => new Obstacle(index, "the old cluster has made it during the round", MoveProof.NewSnapshot)),
+            .. made.Select(index => new Obstacle(index, "it was created on the old cluster during this round", MoveProof.NewSnapshot)),
         ];
 
         Obstacle? DifferenceOf(IndexSettings copy) =>
@@ -32,13 +32,13 @@ internal sealed class LastComparison(
 
     public async Task<List<string>> LinesAsync()
     {
-        var ofOld = plan.Old is null ? "" : "; each shard has the old cluster's count and last write";
+        var ofOld = plan.Old is null ? "" : "; each shard's document count and last write match the old cluster";
         var pending = plan.Pending;
         var lines = new List<string>();
         foreach (var index in pending)
         {
             var knowsSizes = MoveProof.KnowsSizes(plan.DetailOf(index), origins[index]);
-            var ofSnapshot = knowsSizes ? "the snapshot's size to the byte" : "no size to compare with the snapshot's";
+            var ofSnapshot = knowsSizes ? "the size matches the snapshot exactly" : "the size could not be compared with the snapshot";
             lines.Add($"{await CountedAsync([index])}; {ofSnapshot}{ofOld}");
         }
 
@@ -47,7 +47,7 @@ internal sealed class LastComparison(
         return lines;
     }
 
-    /// <summary>A shard's own number includes nested objects, so the documents are counted as a client counts them.</summary>
+    /// <summary>Counts the documents with the count API, because the counts in shard statistics include nested objects.</summary>
     private async Task<string> CountedAsync(List<string> indices)
     {
         var counts = await Task.WhenAll(ElasticsearchClient.InBatches(indices).Select(some => client.CountAsync(some, cancellation)));

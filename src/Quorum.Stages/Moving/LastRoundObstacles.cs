@@ -3,7 +3,10 @@ using Quorum.Snapshots;
 
 namespace Quorum.Moving;
 
-/// <summary>Finds what would stop only the last round. Each dry run fails for it, so that it shows while the writers still run.</summary>
+/// <summary>
+/// Finds the problems that block only the last round of a move. Every dry run fails on them, so users can fix them before they stop writing
+/// to the old cluster.
+/// </summary>
 internal sealed class LastRoundObstacles(MovePlan plan, OldState old)
 {
     public List<Obstacle> Find()
@@ -14,23 +17,29 @@ internal sealed class LastRoundObstacles(MovePlan plan, OldState old)
         var closed = plan.Copies.FindAll(index => old.Indices.ContainsKey(index) && !old.IsOpen(index));
         var lastCopies = plan.Copies.FindAll(index => old.HasLost(index) && !plan.Saved.Contains(index));
 
-        // The last snapshot will hold a younger index, unless this is the last one.
+        // An index that is newer than the snapshot is a problem only in the last round. Before that, a later snapshot will include it.
         var unsaved = originals.Except(plan.Indices);
         unsaved = plan.Request.IsLast ? unsaved.Union(plan.Younger) : unsaved.Except(plan.Younger);
 
         List<Obstacle> obstacles =
         [
-            .. Each(unseen, "the login may not see it on the old cluster", "give the login view_index_metadata and monitor on it"),
-            .. Each(silent, "a shard of it gives no numbers on the old cluster", "make it green there, and give the login monitor on it"),
-            .. Each(unsaved, "the old cluster has it, and this snapshot lacks it", "take a snapshot that holds it"),
+            .. Each(
+                unseen,
+                "the old cluster's login has no permission to see it",
+                "grant the login the index privileges view_index_metadata and monitor"),
+            .. Each(
+                silent,
+                "one of its shards reports no statistics on the old cluster",
+                "make the index green on the old cluster, and grant the login the index privilege monitor"),
+            .. Each(unsaved, "it exists on the old cluster, but is missing from this snapshot", "take a snapshot that includes it"),
             .. Each(
                 closed,
                 "it has been closed on the old cluster, so its copy cannot be compared",
-                $"open it there and take a new snapshot; or leave it behind: {OpenMove.Deleting(closed)}"),
+                $"open it on the old cluster and take a new snapshot; or delete its copy here: {OpenMove.Deleting(closed)}"),
             .. Each(
                 lastCopies,
-                "only its copy here is left, because the old cluster and its snapshots lack it",
-                $"delete that too: {OpenMove.Deleting(lastCopies)}\nor keep it: {OpenMove.Keeping(lastCopies)}"),
+                "it is no longer on the old cluster or in any of its snapshots, so this cluster has the only copy",
+                $"delete the copy too: {OpenMove.Deleting(lastCopies)}\nor keep it: {OpenMove.Keeping(lastCopies)}"),
             .. Disproved(),
         ];
         return [.. obstacles.DistinctBy(obstacle => obstacle.Index), .. new AliasPlan(plan, old).Obstacles];
@@ -38,7 +47,10 @@ internal sealed class LastRoundObstacles(MovePlan plan, OldState old)
 
     private bool IsMeant(string index) => plan.Request.Means(index) && RestoreSelection.StreamOf(index) is null;
 
-    /// <summary>A copy that has come from this snapshot can be compared now. Before the last round, later writes are normal.</summary>
+    /// <summary>
+    /// Compares the indices already restored from this snapshot with their originals. Newer writes on the old cluster count as a problem
+    /// only in the last round.
+    /// </summary>
     private IEnumerable<Obstacle> Disproved()
     {
         var copies = plan.Indices.Except(plan.Younger).Where(plan.HasCome).Select(index => plan.Site.Indices[index]);

@@ -9,7 +9,10 @@ using Quorum.Snapshots.Restore;
 
 namespace Quorum.Moving;
 
-/// <summary>Finds what the indices and their clients use, and no round brings. All of it belongs in <c>cluster/</c>.</summary>
+/// <summary>
+/// Finds definitions that a move does not copy but the indices or their clients need, such as scripts and synonym sets. They must be
+/// declared in <c>cluster/</c>.
+/// </summary>
 internal sealed class MissingDefinitions(ElasticsearchClient client, ArtifactStore artifacts, CancellationToken cancellation)
 {
     private const string Folder = $"move-in/{ClusterFolder.Name}";
@@ -18,10 +21,12 @@ internal sealed class MissingDefinitions(ElasticsearchClient client, ArtifactSto
 
     public List<string> Warnings { get; } = [];
 
-    /// <summary>An index without its synonym set starts, and quietly finds less.</summary>
+    /// <summary>The indices whose synonym set is missing. Such an index would start, but silently return fewer results.</summary>
     public List<Obstacle> Obstacles { get; } = [];
 
-    /// <summary>Writes a file for each script and synonym set of the old cluster that this one lacks, or has otherwise.</summary>
+    /// <summary>
+    /// Writes a file for each of the old cluster's scripts and synonym sets that is missing or different on this cluster.
+    /// </summary>
     public async Task CompareAsync(OldCluster old)
     {
         Definition[] missing = [.. await ScriptsAsync(old), .. await SynonymSetsAsync(old)];
@@ -40,7 +45,7 @@ internal sealed class MissingDefinitions(ElasticsearchClient client, ArtifactSto
         }
     }
 
-    /// <summary>Looks for what the settings of the indices name.</summary>
+    /// <summary>Checks that the definitions referenced by the index settings exist on this cluster.</summary>
     public async Task CheckAsync(IEnumerable<IndexSettings> indices)
     {
         foreach (var users in await new IndexNeeds(client, cancellation).MissingAsync(indices))
@@ -48,13 +53,13 @@ internal sealed class MissingDefinitions(ElasticsearchClient client, ArtifactSto
             var id = users.Key;
             var what = $"this cluster lacks the {id}";
             if (id.Kind == Kind.Synonyms)
-                Obstacles.AddRange(users.Select(index => new Obstacle(index, what, $"{CureOf(id)}, then {Advice.Deploy}")));
+                Obstacles.AddRange(users.Select(index => new Obstacle(index, what, $"{CureOf(id)}, then run {Advice.Deploy}")));
             else
-                Warnings.Add($"{what} of {RestoreSelection.Listed(users)}; {CureOf(id)}");
+                Warnings.Add($"{what} used by {RestoreSelection.Listed(users)}; {CureOf(id)}");
         }
     }
 
-    /// <summary>Only the names are shown, because a value may hold an address with a password.</summary>
+    /// <summary>Warns of cluster settings that differ. Only their names are shown, because a value may be a URL with a password.</summary>
     private async Task CompareSettingsAsync(OldCluster old)
     {
         var theirs = await old.AskAsync(GivenSettingsAsync);
@@ -66,7 +71,7 @@ internal sealed class MissingDefinitions(ElasticsearchClient client, ArtifactSto
         Warnings.Add($"cluster settings that are missing or different here: {names}; declare those you need in cluster/settings.yml");
     }
 
-    /// <summary>A transient setting wins over a persistent one.</summary>
+    /// <summary>Reads the explicit cluster settings. A transient setting overrides a persistent setting.</summary>
     private async Task<Dictionary<string, string>> GivenSettingsAsync(ElasticsearchClient cluster)
     {
         try

@@ -3,14 +3,14 @@ using Quorum.Foundation;
 
 namespace Quorum.Moving;
 
-/// <summary>All that speaks against a plan. A round and its dry run get the same.</summary>
-/// <param name="Obstacles">These stop any round.</param>
+/// <summary>The problems and warnings found in the plan of a round. A real run and a dry run get the same findings.</summary>
+/// <param name="Obstacles">The problems that block any round.</param>
 internal sealed record MoveFindings(List<Obstacle> Obstacles)
 {
-    /// <summary>These stop the last round and every dry run.</summary>
+    /// <summary>The problems that block only the last round. They also fail every dry run.</summary>
     public List<Obstacle> OfTheLastRound { get; private init; } = [];
 
-    /// <summary>What clients will miss here.</summary>
+    /// <summary>Warnings about what will be missing or different for clients on this cluster.</summary>
     public List<string> Shortfalls { get; private init; } = [];
 
     public HashSet<string> UnknownSettings { get; private init; } = [];

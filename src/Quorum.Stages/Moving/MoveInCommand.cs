@@ -29,7 +29,9 @@ internal sealed record MoveInCommand(
 
     public override void Check() => _ = Request;
 
-    /// <summary>An interrupted round stays named while only the old cluster's login keeps it from being finished.</summary>
+    /// <summary>
+    /// Keeps the round recorded as unfinished after any failure but a refusal, for example when the login to the old cluster fails.
+    /// </summary>
     public override Task<bool> LeavesWorkAsync(CommandRun run, Exception failure) =>
         Task.FromResult(failure is not MoveRefusedException);
 
@@ -46,7 +48,7 @@ internal sealed record MoveInCommand(
         var client = await ClientAsync(run);
         if (MoveGiveUp is not null) return await new GivingUp(run, client, Request).PreviewAsync();
 
-        // The repository is registered while it is read. That needs the lock, also in a dry run.
+        // Even a dry run needs the lock, because it temporarily registers the snapshot repository in order to read it.
         var source = await SourceOfAsync(run);
         await using var hold = await run.Context.Lock.HoldAsync(run.Cancellation);
         return await WithRoundAsync(run, client, source, round => round.PreviewAsync());
@@ -59,7 +61,7 @@ internal sealed record MoveInCommand(
         var cluster = await run.ClusterAsync();
         if (await cluster.HasFormedAsync(run.Cancellation)) return await cluster.ClientAsync(ClusterUse.Admin, run.Cancellation);
 
-        throw new StageException($"{cluster.Infra.ClusterName} is not deployed: a move needs a cluster.", Advice.Deploy);
+        throw new StageException($"{cluster.Infra.ClusterName} is not deployed yet, so no indices can be moved into it.", Advice.Deploy);
     }
 
     private async Task<StageOutcome> WithRoundAsync(
@@ -76,7 +78,7 @@ internal sealed record MoveInCommand(
         catch (ElasticsearchException e)
         {
             var cause = e.Cause is null ? "" : $": {e.Cause}";
-            throw new StageException($"The round stopped: {e.Message}{cause}", $"remove the cause, then {Advice.Again}", e);
+            throw new StageException($"This round of the move failed: {e.Message}{cause}", $"fix the cause, then run {Advice.Again}", e);
         }
         finally
         {

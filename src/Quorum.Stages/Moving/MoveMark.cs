@@ -6,34 +6,39 @@ using Quorum.Elasticsearch;
 namespace Quorum.Moving;
 
 /// <summary>
-/// Says that a move made an index. It is one of the index's settings, so it comes in the same step as the index, goes with
-/// it, and has room for any number of indices. An exclusion of an attribute that no node has takes any value and does nothing.
+/// Marks an index as created by a move. The mark is an index setting, so it is created and deleted together with the index and scales to
+/// any number of indices. The setting is an allocation exclusion for an attribute that no node has, so it accepts any value and has no
+/// effect.
 /// </summary>
 /// <param name="Source">Identifies the repository.</param>
 /// <param name="Taken">When the snapshot began, in milliseconds since 1970.</param>
-/// <param name="HasAliases">The index's aliases are the snapshot's.</param>
-/// <param name="Writes">The writes that the index had seen when it arrived. Null until they are counted.</param>
-/// <param name="Bytes">The index's size in that snapshot. Null until it is noted, and in the marks that have only four parts.</param>
+/// <param name="HasAliases">True if the index's aliases were restored from the snapshot.</param>
+/// <param name="Writes">The index's number of write operations when it was restored. Null until they are counted.</param>
+/// <param name="Bytes">The index's size in the snapshot. Null until it is recorded, or if the stored mark lacks this field.</param>
 internal sealed record MoveMark(string Source, long Taken, bool HasAliases, long? Writes = null, long? Bytes = null)
 {
     public const string Setting = "index.routing.allocation.exclude.quorum_move";
     public const string Block = "index.blocks.write";
 
-    /// <summary>A restore keeps a setting that the nodes do not take under such a name. The index then refuses other changes.</summary>
+    /// <summary>
+    /// A restore renames unsupported settings to this pattern. The index rejects other setting changes until they are removed.
+    /// </summary>
     public const string Archived = "archived.*";
 
     private const string ReadOnly = "readonly";
 
     private static readonly long LastMillisecond = DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
 
-    /// <summary>The settings that end the move of an index.</summary>
+    /// <summary>The settings update that completes the move of an index by removing its mark and its write block.</summary>
     public static JsonObject Release => new() { [Setting] = null, [Block] = null, [Archived] = null };
 
-    /// <summary>The original was read-only while the old cluster's writers still ran, so the copy keeps its write block.</summary>
+    /// <summary>
+    /// True if the original was read-only before the old cluster's writers were stopped. The copy then keeps its write block.
+    /// </summary>
     public bool StaysReadOnly { get; init; }
 
-    /// <param name="source">Null means any.</param>
-    /// <returns>Null unless a move from this source made the index.</returns>
+    /// <param name="source">The source repository, or null for any source.</param>
+    /// <returns>Null unless a move from this source created the index.</returns>
     public static MoveMark? Of(IndexSettings? index, string? source = null)
     {
         if (index?[Setting]?.Split('_') is not [var from, var taken, var aliases, var writes, .. var more]) return null;
@@ -43,7 +48,7 @@ internal sealed record MoveMark(string Source, long Taken, bool HasAliases, long
         return new(from, time, aliases == "aliases", Number(writes), bytes) { StaysReadOnly = more.Contains(ReadOnly) };
     }
 
-    /// <returns>Null when a primary does not answer.</returns>
+    /// <returns>Null when a primary shard does not respond.</returns>
     public static long? WritesOf(IEnumerable<ShardFacts> primaries)
     {
         var lastWrites = primaries.Select(shard => shard.LastWrite).ToList();
@@ -52,7 +57,9 @@ internal sealed record MoveMark(string Source, long Taken, bool HasAliases, long
 
     public bool ShowsLaterWrites(long? writes) => writes is not null && Writes is not null && writes != Writes;
 
-    /// <summary>The copy has arrived whole and is open, but a primary does not say whether it was written to since.</summary>
+    /// <summary>
+    /// Returns true if writes to a fully restored, open index cannot be ruled out, because a primary shard does not respond.
+    /// </summary>
     public bool MayHideWrites(IndexSettings copy, long? writes) => writes is null && Writes is not null && !copy.IsClosed;
 
     public override string ToString() =>

@@ -6,19 +6,21 @@ using Quorum.Snapshots.Choice;
 
 namespace Quorum.Moving;
 
-/// <summary>Says which indices one round restores, keeps and deletes. It makes no call itself.</summary>
+/// <summary>Decides which indices one round of a move restores, keeps and deletes. This class sends no requests.</summary>
 /// <param name="Source">Identifies the repository in a <see cref="MoveMark"/>.</param>
 /// <param name="Primaries">This cluster's primaries.</param>
 internal sealed record MovePlan(
     MoveRequest Request, string Source, SnapshotContent Snapshot, RestoreSite Site, ILookup<string, ShardFacts> Primaries)
 {
     /// <summary>
-    /// Elasticsearch dates a snapshot by a clock that it sets only every 200 ms, and an index by the exact one.
-    /// The rest of this second is a margin for a busy node.
+    /// How far a snapshot's start time may lag behind the real time. Elasticsearch timestamps snapshots with a clock that it updates only
+    /// every 200 ms, but indices with the exact clock. The other 800 ms are a margin for a busy node.
     /// </summary>
     private const long SnapshotClockLagMillis = 1000;
 
-    /// <summary>Null without the old cluster's address. A snapshot does not show settings, mappings or aliases.</summary>
+    /// <summary>
+    /// The old cluster's state, or null if its address was not given. Settings, mappings and aliases cannot be read from a snapshot.
+    /// </summary>
     public OldState? Old { get; init; }
 
     /// <summary>This cluster's indices. They are read only for a comparison with <see cref="Old"/>.</summary>
@@ -27,7 +29,10 @@ internal sealed record MovePlan(
     /// <summary>The indices that any snapshot of the repository holds.</summary>
     public IReadOnlySet<string> Saved { get; init; } = new HashSet<string>();
 
-    /// <summary>The indices that are here after the round. Those that the old cluster has closed or deleted since do not come.</summary>
+    /// <summary>
+    /// The moved indices that this cluster will have after the round. Indices that were closed or deleted on the old cluster after the
+    /// snapshot are skipped.
+    /// </summary>
     public List<string> Indices => [.. Request.NamesIn(Snapshot).Except(Streams).Where(index => Old?.IsOpen(index) ?? true)];
 
     public List<string> Streams =>
@@ -36,12 +41,12 @@ internal sealed record MovePlan(
     /// <summary>The indices that the round restores.</summary>
     public List<string> Pending => Indices.FindAll(index => !IsKept(index));
 
-    /// <summary>The indices that earlier rounds have brought.</summary>
+    /// <summary>The indices that earlier rounds have restored.</summary>
     public List<string> Copies => [.. Site.Indices.Keys.Where(index => Request.Means(index) && MarkOf(index) is not null)];
 
     /// <summary>
-    /// The copies that go, because the old cluster has deleted their originals. A snapshot must be able to bring them back.
-    /// Until a last round has proved that the address is the right one, the snapshot must lack them too.
+    /// The copied indices to delete because their originals were deleted on the old cluster. Each must be recoverable from some snapshot.
+    /// Before the last round, each must also be absent from this round's snapshot, in case the user gave the address of the wrong cluster.
     /// </summary>
     public List<string> Expired =>
     [
@@ -49,15 +54,16 @@ internal sealed record MovePlan(
             .Except(Request.IsLast ? [] : Snapshot.Indices),
     ];
 
-    /// <summary>The old cluster's open indices that are meant, whether the snapshot holds them or not.</summary>
+    /// <summary>The selected open indices of the old cluster, whether or not the snapshot contains them.</summary>
     public List<IndexDescription> Originals =>
         [.. Old?.Indices.Values.Where(index => Request.Means(index.Name) && !index.Definition.IsClosed) ?? []];
 
-    /// <summary>The originals that were made after the snapshot began.</summary>
+    /// <summary>The selected indices that were created on the old cluster after the snapshot began.</summary>
     public List<string> Younger => [.. Originals.Where(IsYounger).Select(index => index.Name)];
 
     /// <summary>
-    /// A snapshot shows its aliases only by putting them into effect, so they come only where they can disturb none.
+    /// True when aliases are restored from the snapshot. They cannot be inspected before the restore, so this is done only if this cluster
+    /// has no aliases that they could conflict with.
     /// </summary>
     public bool TakesSnapshotsAliases => Old is null && AliasesInUse.Count == 0;
 
@@ -71,8 +77,8 @@ internal sealed record MovePlan(
     public MoveMark? MarkOf(string index) => MoveMark.Of(Site.Indices.GetValueOrDefault(index), Source);
 
     /// <summary>
-    /// A block may also be how the writers were stopped for the last round, and that one must not outlive the move. So only a block
-    /// counts that the original had at its first round, and still has.
+    /// Returns true if the original had a write block in its first round and still has it. A block added later is not kept, because it may
+    /// only have been set to stop the writers for the last round.
     /// </summary>
     public bool StaysReadOnly(string index) => IsBlocked(index) && (MarkOf(index)?.StaysReadOnly ?? !Request.IsLast);
 
@@ -81,10 +87,10 @@ internal sealed record MovePlan(
 
     public IndexDetail DetailOf(string index) => Snapshot.IndexDetails.GetValueOrDefault(index) ?? new(0, 0);
 
-    /// <summary>The copy has arrived whole from this round's snapshot.</summary>
+    /// <summary>Returns whether the index has been fully restored from this round's snapshot.</summary>
     public bool HasCome(string index) => MarkOf(index) is { Writes: not null } mark && mark.Taken == Snapshot.StartTimeInMillis;
 
-    /// <summary>No snapshot can be restored over a copy with another number of shards.</summary>
+    /// <summary>Returns whether the index has a different number of shards in the snapshot, which prevents restoring over it.</summary>
     public bool HasOtherShards(string index) => DetailOf(index).ShardCount is > 0 and var shards && shards != Primaries[index].Count();
 
     /// <returns>Null unless this cluster has a copy of one of the old cluster's indices under that name.</returns>
@@ -93,7 +99,10 @@ internal sealed record MovePlan(
             ? new(copy, original) { FittingReplicas = SurplusReplicas.Fitting(Site, original.Settings) }
             : null;
 
-    /// <summary>Without the old cluster, only a restore can bring aliases and lifecycle policies, so the last round keeps none.</summary>
+    /// <summary>
+    /// Returns whether this round can skip restoring the index. Without the old cluster's address, the last round restores every index,
+    /// because that is the only way to get the aliases and lifecycle policies.
+    /// </summary>
     private bool IsKept(string index)
     {
         if (!Request.IsLast && HasCome(index)) return true;
@@ -103,15 +112,15 @@ internal sealed record MovePlan(
     }
 
     /// <summary>
-    /// The last write alone does not show it. A snapshot beside writers can hold that write and lack an earlier one,
-    /// which then makes the next snapshot larger.
+    /// Returns whether the copy has the same documents as the original. The snapshot size is compared as well as the last write, because a
+    /// snapshot taken during indexing can contain the last write but miss an earlier write. The next snapshot is then larger.
     /// </summary>
     private bool HasTheSameDocuments(string index) =>
         MarkOf(index)?.Bytes == DetailOf(index).SizeInBytes && MoveProof.AgainstOld(Site.Indices[index], Primaries, Old!) is null;
 
     /// <summary>
-    /// Says whether the index was made after the snapshot. When the dates are too close to tell, the last round restores it.
-    /// The comparison of the copy with the original then shows whether the snapshot held another index of that name.
+    /// Returns whether the index was created after the snapshot. If the two times are too close to decide, the last round restores the
+    /// index. Comparing the copy with the original then shows whether the snapshot held a different index with the same name.
     /// </summary>
     private bool IsYounger(IndexDescription original)
     {

@@ -5,14 +5,19 @@ using Quorum.Foundation;
 namespace Quorum.Moving;
 
 /// <summary>
-/// Compares a copy with its snapshot and its original. It reads no document, so the pause does not grow with the data. Elasticsearch
-/// has checked each restored file's checksum, and an equal sequence number shows that the old shard has had no write since.
+/// Compares a copied index with its snapshot and its original. No documents are read, so more data does not lengthen the pause in writes.
+/// This is enough because Elasticsearch verifies each restored file's checksum, and equal sequence numbers show that the old shard has had
+/// no newer writes.
 /// </summary>
 internal static class MoveProof
 {
-    public static Remedy NewSnapshot => "stop all writers of the old cluster, take a new snapshot there, and run the last round with that";
+    public static Remedy NewSnapshot =>
+        "stop all writers of the old cluster, take a new snapshot there, and run the last round with that snapshot";
 
-    /// <summary>Snapshots from before 7.13 tell no sizes, and a shard that was rebalanced at once does not tell its origin.</summary>
+    /// <summary>
+    /// Returns whether the sizes can be compared. Snapshots from before 7.13 report no sizes, and a shard that was relocated right after
+    /// the restore no longer reports its snapshot recovery.
+    /// </summary>
     public static bool KnowsSizes(IndexDetail saved, IEnumerable<ShardOrigin> origins) =>
         saved.ShardCount > 0 && origins.Count() >= saved.ShardCount;
 
@@ -20,34 +25,37 @@ internal static class MoveProof
     public static Obstacle? AgainstSnapshot(string index, IReadOnlyList<ShardOrigin> origins, string snapshot, IndexDetail saved)
     {
         if (origins.Any(origin => origin.Snapshot != snapshot))
-            return new(index, $"a shard has not come from {snapshot}", Obstacle.Delete(index));
+            return new(index, $"one of its shards was not restored from snapshot {snapshot}", Obstacle.Delete(index));
 
         var restored = new IndexDetail(origins.Count, origins.Sum(origin => origin.BytesTotal));
         if (!KnowsSizes(saved, origins) || restored == saved) return null;
 
-        return new(index, $"it has {Describe(restored)}, and the snapshot {Describe(saved)}", Obstacle.Delete(index));
+        return new(index, $"it has {Describe(restored)} here, but {Describe(saved)} in the snapshot", Obstacle.Delete(index));
     }
 
-    /// <param name="primaries">This cluster's.</param>
-    /// <param name="old">With null, the copy only has to answer.</param>
+    /// <param name="primaries">This cluster's primary shards.</param>
+    /// <param name="old">If null, the only check is that the copy's primary shards respond.</param>
     /// <returns>Null when nothing differs.</returns>
     public static Obstacle? AgainstOld(IndexSettings copy, ILookup<string, ShardFacts> primaries, OldState? old)
     {
         var index = copy.Name;
         if (MoveMark.WritesOf(primaries[index]) is null)
-            return new(index, "a shard of it does not answer here", $"see {Advice.Status}, then {Advice.Again}");
+            return new(index, "one of its shards does not respond on this cluster", $"see {Advice.Status}, then run {Advice.Again}");
         if (old is null) return null;
         if (old.OriginalOf(copy) is null || old.Primaries[index].Count() != primaries[index].Count())
-            return new(index, "the old cluster lacks it, or has another index of that name", $"check the address; {NewSnapshot}");
+            return new(
+                index,
+                "the old cluster lacks it, or has a different index of that name",
+                $"check the old cluster's address; {NewSnapshot}");
 
         foreach (var (here, there) in primaries[index].Zip(old.Primaries[index]))
         {
             if (there.LastWrite is null)
-                return new(index, $"shard {there.Shard} does not answer on the old cluster", "make it green there");
+                return new(index, $"shard {there.Shard} does not respond on the old cluster", "make the index green on the old cluster");
             if (there.LastWrite != here.LastWrite)
-                return new(index, $"shard {here.Shard} has had {Writes(here)}, and on the old cluster {Writes(there)}", NewSnapshot);
+                return new(index, $"shard {here.Shard} has had {Writes(here)} here, but {Writes(there)} on the old cluster", NewSnapshot);
             if (there.Documents != here.Documents)
-                return new(index, $"shard {here.Shard} has another number of documents on the old cluster", NewSnapshot);
+                return new(index, $"shard {here.Shard} has a different number of documents on the old cluster", NewSnapshot);
         }
 
         return null;

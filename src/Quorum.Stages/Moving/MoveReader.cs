@@ -5,14 +5,14 @@ using Quorum.Snapshots;
 
 namespace Quorum.Moving;
 
-/// <summary>Reads what the plan of a round is made from.</summary>
+/// <summary>Reads the snapshots and the state of both clusters, and builds the plan of a round from them.</summary>
 internal sealed class MoveReader(ElasticsearchClient client, RestoreSource source, MoveRequest request, CancellationToken cancellation)
 {
     private string Repository => source.Repository.Name;
 
     public async Task<MovePlan> ReadAsync(OldCluster? old)
     {
-        // These go at once, because the writers are waiting in the last round.
+        // Send these requests in parallel, because applications cannot write during the last round.
         var readingOld = old?.ReadAsync(request, cancellation);
         var readingHere = old is null ? null : client.DescribeIndicesAsync(names: null, cancellation);
         var listing = ListAsync();
@@ -46,8 +46,8 @@ internal sealed class MoveReader(ElasticsearchClient client, RestoreSource sourc
         {
             throw new StageException(
                 $"The nodes cannot read the snapshots in {request.From}: {e.Cause ?? e.Reason}",
-                $"check the region, the bucket's policy and its key: {Advice.Docs("move-in")}\n"
-                    + $"if OpenSearch took them: {MoveSnapshot.OpenSearchPage}");
+                $"check the bucket's region, policy and encryption key: {Advice.Docs("move-in")}\n"
+                    + $"if OpenSearch took the snapshots, see {MoveSnapshot.OpenSearchPage}");
         }
     }
 

@@ -3,10 +3,14 @@ using Quorum.Snapshots;
 
 namespace Quorum.Moving;
 
-/// <summary>A round has ended by its own decision. The same command would end the same way, so nothing is left to finish.</summary>
+/// <summary>
+/// Thrown when a round refuses to continue. Repeating the command would give the same result, so no unfinished work is recorded.
+/// </summary>
 internal sealed class MoveRefusedException(string message, Remedy remedy) : StageException(message, remedy)
 {
-    /// <summary>Names each index with its reason and its remedy, and the command that goes on without them.</summary>
+    /// <summary>
+    /// Creates an error that lists each blocked index with its reason and remedy, and the command that skips those indices.
+    /// </summary>
     public static MoveRefusedException For(string headline, IReadOnlyList<Obstacle> obstacles, MovePlan plan)
     {
         var reasons = obstacles.GroupBy(obstacle => obstacle.What).Select(same => $"\n  {NamesOf(same)}: {same.Key}");
@@ -15,7 +19,7 @@ internal sealed class MoveRefusedException(string message, Remedy remedy) : Stag
 
         var leftOut = plan.Request.Except.Union(obstacles.Select(obstacle => obstacle.Index.ToLowerInvariant())).ToList();
         var without = Advice.Again.With("--move-except", string.Join('+', leftOut));
-        if (plan.Indices.Except(leftOut).Any()) remedy = remedy.Then($"or go on without them: {without}");
+        if (plan.Indices.Except(leftOut).Any()) remedy = remedy.Then($"or exclude the listed names from the move: {without}");
         return new(headline + string.Concat(reasons), remedy);
 
         static Remedy RemedyOf(IEnumerable<Obstacle> same) => $"{NamesOf(same)}: {same.First().Remedy}";

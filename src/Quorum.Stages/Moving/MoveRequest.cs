@@ -6,17 +6,17 @@ using Quorum.Snapshots.Restore;
 
 namespace Quorum.Moving;
 
-/// <summary>What a person asks of <c>MoveIn</c>.</summary>
-/// <param name="From">Empty when the moves from all sources are given up.</param>
-/// <param name="Snapshot">Null means the newest that holds any of the indices.</param>
-/// <param name="OldCluster">Null when the old cluster is not to be asked.</param>
+/// <summary>The validated options of <c>MoveIn</c>.</summary>
+/// <param name="From">The location of the snapshots. It is empty when the user abandons the moves from all sources.</param>
+/// <param name="Snapshot">Null selects the newest snapshot that contains any of the indices.</param>
+/// <param name="OldCluster">The old cluster's address, or null if the old cluster should not be queried.</param>
 internal sealed record MoveRequest(
     string From, string[] Indices, string[] Except, string? Snapshot, Uri? OldCluster, bool IsLast)
 {
-    /// <summary>What becomes of the copies of a move that is given up. Null for a round.</summary>
+    /// <summary>Whether to delete or keep the copied indices when a move is abandoned. Null for a normal round.</summary>
     public string? GiveUp { get; private init; }
 
-    /// <exception cref="InputException">It lists every wrong value.</exception>
+    /// <exception cref="InputException">Some values are invalid. The exception lists all of them.</exception>
     public static MoveRequest Read(
         string? from, string? indices, string? except, string? snapshot, string? oldCluster, bool isLast, string? giveUp = null)
     {
@@ -25,8 +25,8 @@ internal sealed record MoveRequest(
         if (needsSource && SourcePlace.Parse(from ?? "") is null)
             problems.Add(new("MoveFrom", from ?? "", $"expected {SourcePlace.Expected}"));
         if (giveUp is not (null or OpenMove.Delete or OpenMove.Keep))
-            problems.Add(new("MoveGiveUp", giveUp, $"expected {OpenMove.Delete} or {OpenMove.Keep}, for the indices that have come"));
-        if (giveUp is not null && isLast) problems.Add(new("MoveLast", "true", "a move that is given up has no last round"));
+            problems.Add(new("MoveGiveUp", giveUp, $"expected {OpenMove.Delete} or {OpenMove.Keep}: what to do with the copied indices"));
+        if (giveUp is not null && isLast) problems.Add(new("MoveLast", "true", "this option cannot be combined with --move-give-up"));
 
         var included = Patterns("MoveIndices", indices ?? "*");
         var excluded = Patterns("MoveExcept", except);
@@ -41,10 +41,10 @@ internal sealed record MoveRequest(
                 InputProblem.Secret,
                 $"expected only scheme, host and port, e.g. https://old.example.com:9200; {OldLogin.Hint}"));
 
-        // A snapshot that is still being taken does not show here, so the newest one may lack the last writes.
+        // This cluster cannot see a snapshot that is still in progress, so the newest visible snapshot may lack the last writes.
         if (isLast && giveUp is null && snapshot is null && oldCluster is null)
             problems.Add(new(
-                "MoveLast", "true", "add --move-old-cluster, or --move-snapshot with one taken after the writers stopped"));
+                "MoveLast", "true", "add --move-old-cluster, or set --move-snapshot to a snapshot taken after the writers stopped"));
 
         if (problems.Count > 0) throw new InputException(problems);
         return new(from ?? "", included, excluded, snapshot, address, isLast) { GiveUp = giveUp };
@@ -61,16 +61,16 @@ internal sealed record MoveRequest(
     public static bool Matches(string pattern, string name) =>
         FileSystemName.MatchesSimpleExpression(pattern, name, ignoreCase: false);
 
-    /// <summary>What Elasticsearch, Kibana or Quorum keeps for itself is never meant.</summary>
+    /// <summary>Returns whether the index is selected. Internal indices of Elasticsearch, Kibana and Quorum are never selected.</summary>
     public bool Means(string name) =>
         RestoreSelection.IsUserData(name)
         && Indices.Any(pattern => Matches(pattern, name))
         && !Except.Any(pattern => Matches(pattern, name));
 
-    /// <summary>Only its whole name leaves an alias out, because the patterns are written for indices.</summary>
+    /// <summary>Returns whether the alias is excluded. Only an exact name counts, because the patterns are meant for indices.</summary>
     public bool LeavesOut(string alias) => Except.Contains(alias, StringComparer.OrdinalIgnoreCase);
 
-    /// <summary>Returns the indices and data streams that are meant, also those that the snapshot failed to save.</summary>
+    /// <summary>Returns the selected indices and data streams, including any that the snapshot failed to save.</summary>
     public List<string> NamesIn(SnapshotContent snapshot)
     {
         var indices = snapshot.Indices.Union(snapshot.Failures.Select(failure => failure.Index));

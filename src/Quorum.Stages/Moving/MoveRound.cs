@@ -9,12 +9,12 @@ using Quorum.Snapshots.Choice;
 
 namespace Quorum.Moving;
 
-/// <summary>The steps of one round, in their order. Each can be repeated, so the same command finishes an interrupted round.</summary>
+/// <summary>Runs one round of a move. Each step is idempotent, so running the same command again finishes an interrupted round.</summary>
 internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, RestoreSource source, MoveRequest request, OldCluster? old)
 {
     private const string Name = "MoveIn";
 
-    /// <summary>Begins the recorded goal of a last round that has proved its indices. Their number follows.</summary>
+    /// <summary>The prefix of the goal that the last round records after verifying its indices. The number of indices follows it.</summary>
     private const string Release = "release ";
 
     private readonly DateTimeOffset _began = run.Context.Clock.Now;
@@ -32,7 +32,7 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
     {
         var (plan, _) = await PlanAsync(isPreview: true);
         var pending = plan.Pending is [] ? "no new documents" : RestoreSelection.Listed(plan.Pending);
-        var summary = $"would bring {pending} from {plan.Snapshot.Snapshot}";
+        var summary = $"would restore {pending} from snapshot {plan.Snapshot.Snapshot}";
         return StageOutcome.Planned(Name, summary).With([.. _warnings]);
     }
 
@@ -41,14 +41,14 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
         if (await HasBegunToReleaseAsync())
         {
             await Moved.ReleaseAsync();
-            var released = await ForApplicationsAsync("the interrupted last round was proved, and its indices take writes now");
-            return released.Warn("nothing that the old cluster took since that round has come");
+            var released = await ForApplicationsAsync("finished the interrupted last round; the indices it verified now accept writes");
+            return released.Warn("any writes that the old cluster received after the interrupted round were not copied");
         }
 
         await Moved.SettleAsync();
         var (plan, findings) = await PlanAsync(isPreview: false);
         var failed = await Moved.RestoreAsync(plan, run.Progress);
-        await RequireNoneAsync(plan, failed, "These indices did not come. The others did, and refuse writes:");
+        await RequireNoneAsync(plan, failed, "These indices could not be restored (the others were, and still refuse writes):");
 
         var origins = await client.RestoredShardsAsync(plan.Pending, run.Cancellation);
         var gaps = await GapsAsync(plan);
@@ -60,7 +60,10 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
         return outcome.With("Snapshot", plan.Snapshot.Snapshot).With([.. _warnings]);
     }
 
-    /// <summary>Once an index takes writes, there is no further round. Until then, the old cluster may have gone on.</summary>
+    /// <summary>
+    /// Returns whether an interrupted last round has already made an index writable, which rules out another round. Otherwise the round is
+    /// repeated, because the old cluster may have changed.
+    /// </summary>
     private async Task<bool> HasBegunToReleaseAsync()
     {
         if (run.Work.Resumed?.Goal is not { Length: > 0 } goal) return false;
@@ -82,22 +85,27 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
         {
             foreach (var shortfall in findings.Shortfalls) run.Output.Say($"  note    {shortfall}");
             var stopsThisRound = request.IsLast || findings.Obstacles.Count > 0;
-            var headline = stopsThisRound ? "Nothing was restored, because these cannot come:" : "These would stop the last round:";
+            var headline = stopsThisRound
+                ? "Nothing was restored, because the following cannot be moved:"
+                : "These problems would stop the last round:";
             throw MoveRefusedException.For(headline, obstacles, plan);
         }
 
         if (plan.Indices.Count == 0)
             throw new MoveRefusedException(
-                $"The old cluster has no open index that is chosen, and that {plan.Snapshot.Snapshot} holds.",
-                "check that --move-old-cluster names the cluster that took the snapshot, and that its login may see the indices");
+                $"None of the selected indices in snapshot {plan.Snapshot.Snapshot} is an open index on the old cluster.",
+                "check that --move-old-cluster points to the cluster that took the snapshot, and that its login may see the indices");
 
         findings.Shortfalls.ForEach(Warn);
         foreach (var same in findings.OfTheLastRound.GroupBy(obstacle => obstacle.What, obstacle => obstacle.Index))
-            Warn($"{RestoreSelection.Listed(same)} will stop the last round: {same.Key}; --dry-run says what to do");
+            Warn($"{RestoreSelection.Listed(same)} will stop the last round: {same.Key}; to see the fix, run with --dry-run");
         return (plan, findings);
     }
 
-    /// <summary>Only the restored copies are read again, because the others are as the plan saw them.</summary>
+    /// <summary>
+    /// Returns how each copied index differs from its original. Only the indices just restored are read again, because the others have not
+    /// changed since the plan.
+    /// </summary>
     private async Task<List<DefinitionGap>> GapsAsync(MovePlan plan)
     {
         if (old is null) return [];
@@ -107,11 +115,11 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
         return [.. plan.Indices.Select(now.GapOf).OfType<DefinitionGap>()];
     }
 
-    /// <summary>Names what the plan could not know.</summary>
+    /// <summary>Warns of problems that become visible only after the restore.</summary>
     private async Task WarnOfCopiesAsync(MovePlan plan, List<IndexSettings> copies, MoveFindings findings)
     {
         var archived = Moved.Archived.Where(name => !findings.UnknownSettings.Any(told => name.EndsWith(told, StringComparison.Ordinal)));
-        foreach (var setting in archived) Warn($"the setting {setting} was removed, because the nodes do not take it");
+        foreach (var setting in archived) Warn($"the setting {setting} was removed, because this cluster's nodes do not support it");
 
         var single = copies.Where(index => index["index.number_of_replicas"] == "0").Select(index => index.Name).ToList();
         if (single.Count > 0) Warn($"{RestoreSelection.Listed(single)} had no replica on the old cluster, and so has none here");
@@ -121,13 +129,13 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
         var definitions = new MissingDefinitions(client, run.Context.Artifacts, run.Cancellation);
         await definitions.CheckAsync(copies);
         definitions.Warnings.ForEach(Warn);
-        foreach (var lack in definitions.Obstacles) Warn($"{lack.What} of {lack.Index}; {lack.Remedy}");
+        foreach (var lack in definitions.Obstacles) Warn($"{lack.What} used by {lack.Index}; {lack.Remedy}");
     }
 
     private async Task<StageOutcome> EndRoundAsync(MovePlan plan, ILookup<string, ShardOrigin> origins, List<string> adjusted)
     {
         await Moved.DeleteAsync(plan.Expired);
-        run.Progress.Report(new("copies", "noting what has come"));
+        run.Progress.Report(new("copies", "recording what was restored"));
         await Moved.NoteArrivalsAsync(plan.Snapshot);
         await AwaitReplicasAsync(plan);
 
@@ -135,29 +143,31 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
         var size = RestoreSite.Size(origins.Sum(index => index.Sum(origin => origin.BytesRecovered)));
         var copied = pending.Count == 0 ? "nothing" : $"{size} of {RestoreSelection.Listed(pending)}";
         var outcome = pending.Count + adjusted.Count + plan.Expired.Count == 0
-            ? StageOutcome.Unchanged(Name, $"all that {plan.Snapshot.Snapshot} holds has come already")
+            ? StageOutcome.Unchanged(Name, $"the selected indices are already up to date with snapshot {plan.Snapshot.Snapshot}")
             : StageOutcome.Changed(Name, $"the round took {Took}, and copied {copied}");
 
         var next = request.Snapshot is null ? Advice.Again : Advice.Again.With("--move-snapshot", "NAME");
         var last = Advice.Again.With("--move-snapshot", "NAME").With("--move-last");
         return outcome.Advising(
-            $"for another round, take a new snapshot on the old cluster, then {next}\n"
-                + $"the indices refuse writes until the last: once --dry-run passes, stop the writers, take a snapshot, then {last}");
+            $"for another round, take a new snapshot on the old cluster, then run {next}\n"
+                + $"the indices refuse writes until the last round: once --dry-run passes, stop the writers, take a snapshot, "
+                + $"then run {last}");
     }
 
     private async Task<StageOutcome> EndMoveAsync(
         MovePlan plan, List<IndexSettings> copies, ILookup<string, ShardOrigin> origins, List<DefinitionGap> gaps)
     {
-        const string incomplete = "The move is not complete, and all its indices still refuse writes. These differ:";
+        const string incomplete = "The move is not complete, and all its indices still refuse writes. These indices failed verification:";
         await RequireNoneAsync(plan, await CatchUp.MappingsAsync(gaps), incomplete);
         await AwaitReplicasAsync(plan);
 
         var comparison = new LastComparison(client, plan, origins, run.Cancellation);
         await RequireNoneAsync(plan, await comparison.DifferencesAsync(copies, old), incomplete);
         foreach (var line in await comparison.LinesAsync()) run.Output.Say(line);
-        if (old is null) Warn($"the old cluster was not compared: whatever it took after {plan.Snapshot.Snapshot} began may be missing");
+        if (old is null)
+            Warn($"the old cluster was not compared, so writes made after snapshot {plan.Snapshot.Snapshot} began may be missing");
 
-        // An alias may have the name of an expired copy, and a policy may need an alias.
+        // The order matters: an alias may reuse the name of an index that is deleted here, and a lifecycle policy may need an alias.
         await Moved.DeleteAsync(plan.Expired);
         var handover = new Handover(client, plan, Warn, run.Cancellation);
         await handover.GiveAliasesAsync();
@@ -171,7 +181,7 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
         return await ForApplicationsAsync($"the last round took {Took}; ready for writes: {writable}");
     }
 
-    /// <summary>A round that fails leaves its indices as any other round does, so that the next can follow.</summary>
+    /// <summary>Throws if there are obstacles. The restored indices are recorded first, so that the next round can build on them.</summary>
     private async Task RequireNoneAsync(MovePlan plan, List<Obstacle> obstacles, string headline)
     {
         if (obstacles.Count == 0) return;
@@ -192,8 +202,9 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
         run.Output.Say($"Aliases: {RestoreSelection.Listed(ofMoved)}");
 
         return StageOutcome.Changed(Name, summary).Advising(
-            $"the old logins did not move: declare a user with a role for these indices in cluster/, see {Advice.Docs("move-in")}\n"
-                + $"save the moved data: {Advice.Snapshot}");
+            $"the old cluster's users were not moved: in cluster/, declare a user with a role for these indices, "
+                + $"see {Advice.Docs("move-in")}\n"
+                + $"take a snapshot of the moved data: {Advice.Snapshot}");
     }
 
     private async Task AwaitReplicasAsync(MovePlan plan)

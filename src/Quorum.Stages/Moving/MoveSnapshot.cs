@@ -22,14 +22,14 @@ internal static class MoveSnapshot
             var named = request.Snapshot is null ? "" : $" named {request.Snapshot}";
             var present = RestoreSelection.Listed(ended.Select(each => each.Snapshot));
             throw new MoveRefusedException(
-                $"{request.From} has no finished snapshot{named}. Newest first, it has: {present}.",
-                $"check the folder, or wait until the old cluster has finished it, then {Advice.Again}");
+                $"{request.From} has no finished snapshot{named}. Its finished snapshots, newest first: {present}.",
+                $"check the folder, or wait until the old cluster has finished the snapshot, then run {Advice.Again}");
         }
 
         var chosen = meant.Find(each => request.NamesIn(each).Count > 0) ?? meant[0];
         RequireEachPattern(chosen, request);
 
-        // The old cluster knows which indices there are. Without it, only the other snapshots can show that one is partial.
+        // Without the old cluster's list of indices, only a comparison with the other snapshots can show that indices are missing.
         if (request is { Snapshot: null, OldCluster: null }) RequireWhole(chosen, ended, request);
         return chosen;
     }
@@ -42,8 +42,9 @@ internal static class MoveSnapshot
         var isTooOld = version.IsKnown && version.Major < here.Major - 1;
         if (version > here || isTooOld)
             throw new MoveRefusedException(
-                $"Elasticsearch {snapshot.Version} took {snapshot.Snapshot}, and this cluster has nodes of {here}.",
-                $"move into a cluster of {version} or later, up to {version.Major + 1}.x: {Advice.Docs("upgrading")}");
+                $"This cluster has nodes of version {here}, which cannot restore snapshot {snapshot.Snapshot} "
+                    + $"from Elasticsearch {snapshot.Version}.",
+                $"move into a cluster with a version from {version} up to {version.Major + 1}.x: {Advice.Docs("upgrading")}");
     }
 
     public static MoveRefusedException OfOpenSearch(string cluster) => new(
@@ -56,10 +57,10 @@ internal static class MoveSnapshot
         var unmatched = request.Indices.Where(pattern => !held.Exists(name => MoveRequest.Matches(pattern, name))).ToList();
         if (unmatched.Count == 0 && held.Exists(request.Means)) return;
 
-        var what = unmatched.Count == 0 ? "that is not left out" : RestoreSelection.Listed(unmatched);
+        var what = unmatched.Count == 0 ? "left to move after the exclusions" : RestoreSelection.Listed(unmatched);
         throw new MoveRefusedException(
-            $"Snapshot {snapshot.Snapshot} has no index {what}. Of those that can be chosen, it has: {RestoreSelection.Listed(held)}.",
-            "correct --move-indices or --move-except, or name another snapshot with --move-snapshot");
+            $"Snapshot {snapshot.Snapshot} has no index {what}. You can choose from: {RestoreSelection.Listed(held)}.",
+            "correct --move-indices or --move-except, or choose another snapshot with --move-snapshot");
     }
 
     private static void RequireWhole(SnapshotContent chosen, List<SnapshotContent> all, MoveRequest request)
@@ -68,7 +69,8 @@ internal static class MoveSnapshot
         if (lacking.Count == 0) return;
 
         throw new MoveRefusedException(
-            $"The newest snapshot, {chosen.Snapshot}, lacks {RestoreSelection.Listed(lacking)}, which older ones hold.",
-            $"take a snapshot of all indices; or, if those were deleted: {Advice.Again.With("--move-snapshot", chosen.Snapshot)}");
+            $"The newest snapshot, {chosen.Snapshot}, lacks {RestoreSelection.Listed(lacking)}, which older snapshots contain.",
+            $"take a snapshot of all indices; or, if the missing indices were deleted, "
+                + $"run {Advice.Again.With("--move-snapshot", chosen.Snapshot)}");
     }
 }

@@ -10,16 +10,23 @@ namespace Quorum.Moving;
 internal sealed class MovedIndices(
     ElasticsearchClient client, RestoreSource source, MoveRequest request, RestoreWatch watch, CancellationToken cancellation)
 {
-    /// <summary>For this long, the master tells the moment at which an index is whole. Polling would lengthen the pause.</summary>
+    /// <summary>
+    /// How long a blocking health request waits for a restore before polling takes over. The request returns as soon as the index is green,
+    /// which keeps the pause in writes short.
+    /// </summary>
     private static readonly TimeSpan ShortRound = TimeSpan.FromSeconds(10);
 
-    /// <summary>The old cluster's writers may have been stopped by a block, which must not outlive the move.</summary>
+    /// <summary>
+    /// Index blocks are not restored, because they may only have been set to stop the old cluster's writers for the move.
+    /// </summary>
     private static readonly string[] NeverRestored = ["index.blocks.*", "index.verified_*"];
 
     /// <summary>The archived settings that this run has removed.</summary>
     public SortedSet<string> Archived { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>Ends what an interrupted round has begun, so that the plan can see each index.</summary>
+    /// <summary>
+    /// Reopens and waits for the indices that an interrupted round left behind, so that the plan can inspect every index.
+    /// </summary>
     public async Task SettleAsync()
     {
         var marked = await MarkedAsync();
@@ -27,14 +34,14 @@ internal sealed class MovedIndices(
         var unsettled = marked.FindAll(each => each.Index.IsClosed || each.Mark.Writes is null);
         if (unsettled.Count == 0) return;
 
-        // What does not start is restored again, or named by the plan.
+        // Failures are ignored here. An index that does not start is either restored again or reported by the plan.
         await ReopenAsync();
         await AwaitPrimariesAsync([.. unsettled.Select(each => each.Index.Name)]);
         await NoteArrivalsAsync(snapshot: null);
     }
 
     /// <summary>Restores the plan's indices, and waits for their primaries.</summary>
-    /// <returns>Those that did not come.</returns>
+    /// <returns>An obstacle for each index that could not be restored.</returns>
     public async Task<List<Obstacle>> RestoreAsync(MovePlan plan, IProgress<StageProgress> progress)
     {
         var pending = plan.Pending;
@@ -56,8 +63,10 @@ internal sealed class MovedIndices(
         return [.. refused, .. failed];
     }
 
-    /// <summary>Notes the writes and the size of each new arrival. By these, the next round sees a change on either side.</summary>
-    /// <param name="snapshot">The round's, or null before it is chosen.</param>
+    /// <summary>
+    /// Records the write count and size of each newly restored index. The next round uses them to detect changes on either cluster.
+    /// </summary>
+    /// <param name="snapshot">The round's snapshot, or null if it has not been chosen yet.</param>
     public async Task NoteArrivalsAsync(SnapshotContent? snapshot)
     {
         var marked = await MarkedAsync();
@@ -81,10 +90,10 @@ internal sealed class MovedIndices(
         foreach (var some in ElasticsearchClient.InBatches(copies)) await client.DeleteIndexAsync(some, cancellation);
     }
 
-    /// <summary>Returns the number of indices whose move has not ended.</summary>
+    /// <summary>Returns the number of indices whose move is not finished.</summary>
     public async Task<int> CountAsync() => (await MarkedAsync()).Count;
 
-    /// <summary>Lets the applications write. No round touches these indices again.</summary>
+    /// <summary>Makes the moved indices writable for applications. No later round changes these indices.</summary>
     public async Task ReleaseAsync()
     {
         foreach (var alike in (await MarkedAsync()).GroupBy(each => each.Mark.StaysReadOnly, each => each.Index.Name))
@@ -95,7 +104,10 @@ internal sealed class MovedIndices(
         }
     }
 
-    /// <summary>Notes that an original has lost its block since the first round. The release may come in a run without a plan.</summary>
+    /// <summary>
+    /// Records in an index's mark that its original is no longer read-only. A resumed run relies on the mark, because it makes the indices
+    /// writable without building a plan.
+    /// </summary>
     public async Task NoteLiftedBlocksAsync(MovePlan plan)
     {
         foreach (var (index, mark) in await MarkedAsync())
@@ -107,7 +119,9 @@ internal sealed class MovedIndices(
         }
     }
 
-    /// <summary>Elasticsearch refuses a whole call for one index, so the names are then tried in halves.</summary>
+    /// <summary>
+    /// Starts the restore. One bad index makes Elasticsearch reject the entire request, so a rejected list is split in half and retried.
+    /// </summary>
     private async Task<List<Obstacle>> StartAsync(MovePlan plan, string[] names)
     {
         var order = new RestoreOrder(names)
@@ -160,8 +174,8 @@ internal sealed class MovedIndices(
     }
 
     /// <summary>
-    /// Such an index holds nothing that the snapshot lacks. It would keep the cluster red, and so keep Deploy from adding
-    /// what it needs.
+    /// Deletes partly restored indices, whose data is all in the snapshot. They would keep the cluster red, which would block the
+    /// deployment that fixes the cause.
     /// </summary>
     private async Task RemoveHalfRestoredAsync(HashSet<string> failed)
     {

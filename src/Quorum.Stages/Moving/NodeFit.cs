@@ -6,19 +6,22 @@ using Quorum.Elasticsearch;
 
 namespace Quorum.Moving;
 
-/// <summary>Asks a node what it makes of the old indices, by simulating templates. It stores nothing, and asks nothing twice.</summary>
+/// <summary>
+/// Checks whether this cluster's nodes support the old cluster's indices, using the simulate index template API. Nothing is stored in the
+/// cluster, and responses are cached.
+/// </summary>
 internal sealed class NodeFit(ElasticsearchClient client, CancellationToken cancellation)
 {
     private static readonly string[] SettingsOfMappings =
         ["index.analysis.*", "index.similarity.*", "index.mapping.*.limit", "index.max_*_diff"];
 
-    /// <summary>Every node knows these, whatever follows the dot.</summary>
+    /// <summary>Every node knows the settings that match these patterns, so they are not checked.</summary>
     private static readonly string[] AlwaysKnown =
         ["index.analysis.*", "index.similarity.*", "index.routing.allocation.*.*", "index.number_of_replicas"];
 
     /// <summary>
-    /// The node judges the definition as that of a new index, and refuses forms that an old index may keep. So only these
-    /// words count, which say that something is not installed.
+    /// Error phrases that indicate a missing plugin or file. Other errors are ignored, because the simulation applies the rules for a new
+    /// index, which are stricter than those for a restored index.
     /// </summary>
     private static readonly string[] Missing =
     [
@@ -33,10 +36,10 @@ internal sealed class NodeFit(ElasticsearchClient client, CancellationToken canc
     {
         var said = await RefusalOfAsync(TemplateOf(index));
         var isMissing = said is not null && Missing.Any(words => FileSystemName.MatchesSimpleExpression($"*{words}*", said));
-        return isMissing ? new(index.Name, $"the nodes lack something that it needs: {said}", Obstacle.AddToImage) : null;
+        return isMissing ? new(index.Name, $"this cluster's nodes lack something that it needs: {said}", Obstacle.AddToImage) : null;
     }
 
-    /// <summary>Finds the aliases whose filter this version cannot read.</summary>
+    /// <summary>Finds the aliases whose filter this cluster's Elasticsearch version cannot parse.</summary>
     public async Task<List<Obstacle>> FiltersAsync(IEnumerable<IndexDescription> indices)
     {
         var filters =
@@ -48,14 +51,15 @@ internal sealed class NodeFit(ElasticsearchClient client, CancellationToken canc
         var obstacles = new List<Obstacle>();
         foreach (var ofIndex in filters.DistinctBy(filter => (filter.Alias, filter.Query.ToJsonString())).GroupBy(filter => filter.Index))
         {
-            // A refusal says nothing about the filters if the mappings alone are refused.
+            // Blame the filters only if the template is rejected with them and accepted without them.
             if (await RefusalOfAsync(TemplateOf(ofIndex.Key, [.. ofIndex])) is null) continue;
             if (await RefusalOfAsync(TemplateOf(ofIndex.Key)) is not null) continue;
 
             foreach (var filter in ofIndex)
             {
                 if (await RefusalOfAsync(TemplateOf(ofIndex.Key, filter)) is { } said)
-                    obstacles.Add(new(filter.Alias, $"the nodes refuse this alias's filter: {said}", "change it on the old cluster"));
+                    obstacles.Add(new(
+                        filter.Alias, $"this cluster rejects the alias's filter: {said}", "change the filter on the old cluster"));
             }
         }
 
@@ -73,7 +77,7 @@ internal sealed class NodeFit(ElasticsearchClient client, CancellationToken canc
         var unknown = new HashSet<string>();
         foreach (var (name, value) in doubtful)
         {
-            // Without more words after the name, the node knows the setting, and only denies it to new indices.
+            // The setting is really unknown only if the error continues after its name. Otherwise it is just not allowed on new indices.
             var said = await RefusalOfAsync(new() { ["settings"] = new JsonObject { [name] = value!.DeepClone() } });
             if (MoveRequest.Matches($"*unknown setting [*{name}] *", said ?? "")) unknown.Add(name);
         }
@@ -109,7 +113,7 @@ internal sealed class NodeFit(ElasticsearchClient client, CancellationToken canc
             .Where(setting => IsAmong(SettingsOfMappings, setting.Key))
             .Select(setting => KeyValuePair.Create(setting.Key, setting.Value?.DeepClone()));
 
-        // The aliases get other names, because theirs may be in use here.
+        // Use placeholder names for the aliases, because the real names may be in use on this cluster.
         var aliases = new JsonObject();
         foreach (var filter in filters)
             aliases[$"quorum-move-check-{aliases.Count}"] = new JsonObject { ["filter"] = filter.Query.DeepClone() };

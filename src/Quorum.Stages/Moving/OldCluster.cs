@@ -5,8 +5,8 @@ using Quorum.Foundation;
 namespace Quorum.Moving;
 
 /// <summary>The old cluster as it is now.</summary>
-/// <param name="Indices">Those that the login may see.</param>
-/// <param name="Primaries">Those of every index, whatever the login may see.</param>
+/// <param name="Indices">The indices that the login has permission to see.</param>
+/// <param name="Primaries">The primary shards of all indices, including indices that the login may not see.</param>
 internal sealed record OldState(IReadOnlyDictionary<string, IndexDescription> Indices, ILookup<string, ShardFacts> Primaries)
 {
     public const string Created = "index.creation_date";
@@ -15,13 +15,15 @@ internal sealed record OldState(IReadOnlyDictionary<string, IndexDescription> In
 
     public bool HasLost(string index) => !Indices.ContainsKey(index) && !Primaries.Contains(index);
 
-    /// <summary>A restore gives an index a new UUID, but keeps the time of its creation.</summary>
-    /// <returns>Null when the old cluster has no index of that name, or another one.</returns>
+    /// <summary>
+    /// Finds the original of a copied index by name and creation time. The UUID cannot be used, because a restore changes it.
+    /// </summary>
+    /// <returns>Null when the old cluster has no index of that name, or the name now belongs to a different index.</returns>
     public IndexDescription? OriginalOf(IndexSettings copy) =>
         Indices.TryGetValue(copy.Name, out var original) && original.Definition[Created] == copy[Created] ? original : null;
 }
 
-/// <summary>The cluster that the data leaves. It gets only GET requests, and none for a document.</summary>
+/// <summary>The cluster that the data is moved from. Quorum sends it only GET requests, and never reads its documents.</summary>
 internal sealed class OldCluster(Uri address, Func<string, string?> variable, IClock clock) : IDisposable
 {
     private readonly HttpClient _http = OldLogin.Connect(variable);
@@ -32,14 +34,14 @@ internal sealed class OldCluster(Uri address, Func<string, string?> variable, IC
     {
         var root = await client.DefinitionsAsync("/", cancellation);
         if ($"{root?["version"]?["distribution"]}" == "opensearch") throw MoveSnapshot.OfOpenSearch(address.Authority);
-        if (root?["version"] is null) throw Unreadable("it does not answer as Elasticsearch does");
+        if (root?["version"] is null) throw Unreadable("the server at this address does not appear to be Elasticsearch");
 
         var indices = await client.DescribeIndicesAsync(names: null, cancellation);
         var meant = indices.Values.Where(index => request.Means(index.Name)).Select(index => index.Settings);
         return new OldState(indices, await client.PrimaryFactsAsync(meant, cancellation));
     });
 
-    /// <exception cref="StageException">The old cluster has refused, or has not answered.</exception>
+    /// <exception cref="StageException">The old cluster rejected the request or did not respond.</exception>
     public async Task<T> AskAsync<T>(Func<ElasticsearchClient, Task<T>> ask)
     {
         try
@@ -56,5 +58,5 @@ internal sealed class OldCluster(Uri address, Func<string, string?> variable, IC
 
     private StageException Unreadable(string why) => new(
         $"The old cluster at {address.Authority} cannot be read: {why}",
-        $"{OldLogin.Hint}, and a private CA into {OldLogin.CaFile}\ncheck these and the address, then {Advice.Again}");
+        $"{OldLogin.Hint}; for a private CA, set {OldLogin.CaFile}\ncheck these variables and the address, then run {Advice.Again}");
 }

@@ -4,7 +4,10 @@ using Quorum.Foundation;
 
 namespace Quorum.Moving;
 
-/// <summary>The login of the old cluster. It comes from variables, because arguments reach histories and records.</summary>
+/// <summary>
+/// The login for the old cluster. It is read from environment variables, because command-line arguments end up in shell histories and run
+/// records.
+/// </summary>
 internal static class OldLogin
 {
     public const string User = "OLD_CLUSTER_USER";
@@ -12,7 +15,7 @@ internal static class OldLogin
     public const string ApiKey = "OLD_CLUSTER_API_KEY";
     public const string CaFile = "OLD_CLUSTER_CA_FILE";
 
-    public const string Hint = $"the login goes into the variables {User} and {Password}, or {ApiKey}";
+    public const string Hint = $"put the login in the environment variables {User} and {Password}, or {ApiKey}";
 
     /// <exception cref="StageException">The CA cannot be read.</exception>
     public static HttpClient Connect(Func<string, string?> variable)
@@ -40,7 +43,8 @@ internal static class OldLogin
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or StageException)
         {
             throw new StageException(
-                $"{CaFile} names no readable file with a PEM certificate: {caFile}.", $"correct it, then {Advice.Again}");
+                $"{CaFile} does not point to a readable file with a PEM certificate: {caFile}.",
+                $"correct the variable, then run {Advice.Again}");
         }
     }
 }

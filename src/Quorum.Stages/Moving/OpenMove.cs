@@ -4,13 +4,16 @@ using Quorum.Snapshots;
 
 namespace Quorum.Moving;
 
-/// <summary>A move whose last round has not run. Only its copies say so, also those that come back from a snapshot later.</summary>
-/// <param name="AsOf">When the newest of their snapshots began.</param>
+/// <summary>
+/// A move whose last round has not run yet. It is detected only by the marks on its copied indices, which also reappear if those indices
+/// are later restored from a snapshot.
+/// </summary>
+/// <param name="AsOf">The start time of the newest snapshot that any of the indices was restored from.</param>
 internal sealed record OpenMove(IReadOnlyList<string> Indices, DateTimeOffset AsOf)
 {
     public const string Option = "--move-give-up", Delete = "delete", Keep = "keep";
 
-    /// <returns>Null when none of the indices is a copy that a move made.</returns>
+    /// <returns>Null when none of the indices belongs to an unfinished move.</returns>
     public static OpenMove? Among(IEnumerable<IndexSettings> indices)
     {
         var copies = indices.Where(index => RestoreSelection.IsUserData(index.Name) && MoveMark.Of(index) is not null).ToList();
@@ -20,13 +23,13 @@ internal sealed record OpenMove(IReadOnlyList<string> Indices, DateTimeOffset As
         return new([.. copies.Select(index => index.Name)], DateTimeOffset.FromUnixTimeMilliseconds(newest));
     }
 
-    /// <param name="indices">None means all.</param>
+    /// <param name="indices">An empty list selects all copied indices.</param>
     public static Advice Deleting(IReadOnlyList<string> indices) => GivingUp(Delete, indices);
 
     /// <inheritdoc cref="Deleting"/>
     public static Advice Keeping(IReadOnlyList<string> indices) => GivingUp(Keep, indices);
 
-    public override string ToString() => $"{RestoreSelection.Listed(Indices)}, as on the old cluster at {Durations.Day(AsOf)}";
+    public override string ToString() => $"{RestoreSelection.Listed(Indices)} (the old cluster's data as of {Durations.Day(AsOf)})";
 
     private static Advice GivingUp(string how, IReadOnlyList<string> indices)
     {

@@ -6,7 +6,7 @@ using static Quorum.Snapshots.RestoreSelection;
 
 namespace Quorum.Moving;
 
-/// <summary>Words a plan: what comes, and all that does not.</summary>
+/// <summary>Describes the plan of a round: what is moved and what is not.</summary>
 internal static class PlanText
 {
     public static IEnumerable<string> Lines(MovePlan plan, IReadOnlyList<Obstacle> obstacles)
@@ -30,7 +30,7 @@ internal static class PlanText
             ("keep", plan.Indices.Except(pending), "no new documents"),
             ("delete", plan.Expired, "deleted on the old cluster"),
             ("skip", deleted.Except(plan.Expired), "deleted on the old cluster"),
-            ("lacks", plan.Younger, "newer than the snapshot; the last round's must hold it"),
+            ("missing", plan.Younger, "newer than this snapshot; must be in the snapshot for the last round"),
             ("skip", all.Where(name => IsUserData(name) && !plan.Request.Means(name)), "not chosen"),
             ("skip", all.Where(name => name.StartsWith('.')), "names that begin with a dot never move"),
         ];
@@ -39,38 +39,38 @@ internal static class PlanText
             if (names.Except(stopped).ToList() is [_, ..] shown) yield return $"  {verb,-7} {Listed(shown)}: {why}";
         }
 
-        yield return "  No template, pipeline, policy, script, synonym set, user or role moves: declare them in cluster/.";
+        yield return "  Templates, pipelines, policies, scripts, synonym sets, users and roles are not moved: declare them in cluster/.";
         if (plan.Old is not null) yield break;
 
-        yield return "  Without --move-old-cluster, a missing plugin, word list, tier or attribute shows only during the round.";
-        yield return "  No write block comes, and neither the cluster settings nor a boost in a mapping are compared.";
-        yield return "  The last round then restores every index, so the pause grows with their number.";
+        yield return "  Without --move-old-cluster, a missing plugin, word list, tier or node attribute is found only during the restore.";
+        yield return "  Write blocks are not copied, and cluster settings and boosts in mappings are not checked.";
+        yield return "  The last round also restores every index again, so more indices mean a longer pause in writes.";
         if (!plan.TakesSnapshotsAliases)
-            yield return $"  No alias comes either, because this cluster has its own: {Listed(plan.AliasesInUse)}.";
+            yield return $"  Aliases are not restored, because this cluster already has its own: {Listed(plan.AliasesInUse)}.";
     }
 
-    /// <summary>Returns a sentence for each thing of the chosen indices that clients will miss here.</summary>
+    /// <summary>Returns a warning for each part of the selected indices that will be missing or different on this cluster.</summary>
     /// <param name="unknown">The settings that the nodes do not know.</param>
     public static IEnumerable<string> Shortfalls(MovePlan plan, OldState old, IEnumerable<string> unknown)
     {
         var closed = old.Indices.Keys.Where(index => plan.Request.Means(index) && !old.IsOpen(index)).Except(plan.Copies).ToList();
-        if (closed.Count > 0) yield return $"closed indices stay behind, unless you open them on the old cluster: {Words.List(closed)}";
+        if (closed.Count > 0) yield return $"closed indices are not moved unless you open them on the old cluster: {Words.List(closed)}";
 
         var streams = old.Primaries.Select(index => StreamOf(index.Key)).OfType<string>();
         var unsaved = streams.Where(plan.Request.Means).Except(plan.Streams).ToList();
-        if (unsaved.Count > 0) yield return $"data streams stay behind: {Words.List(unsaved)}";
+        if (unsaved.Count > 0) yield return $"data streams are not moved: {Words.List(unsaved)}";
 
         foreach (var setting in unknown)
         {
             var indices = plan.Originals.Where(index => index.Definition[setting] is not null).Select(index => index.Name);
-            yield return $"the nodes do not know {setting}, so it is taken off {Listed(indices)}";
+            yield return $"this cluster's nodes do not know the setting {setting}, so it is removed from {Listed(indices)}";
         }
 
         foreach (var shortfall in Differences(plan)) yield return shortfall;
         foreach (var shortfall in new AliasPlan(plan, old).Shortfalls) yield return shortfall;
     }
 
-    /// <summary>Names the indices that will behave otherwise here, or that will keep refusing writes.</summary>
+    /// <summary>Returns warnings for the indices that will behave differently on this cluster or will stay read-only.</summary>
     private static IEnumerable<string> Differences(MovePlan plan)
     {
         var originals = plan.Originals;
@@ -81,17 +81,22 @@ internal static class PlanText
 
         var boosted = originals.Where(index => HasBoost(index.Definition.Mappings)).Select(index => index.Name).ToList();
         if (boosted.Count > 0 && plan.Site.Oldest.Major >= 8)
-            yield return $"from 8.0 on, a mapping's boost is ignored, so {Words.List(boosted)} may rank otherwise; boost in the query";
+            yield return $"Elasticsearch 8.0 and later ignore a boost in a mapping, so results from {Words.List(boosted)} "
+                + "may rank differently; set the boost in the query instead";
 
         foreach (var blocked in originals.Select(index => index.Name).Where(plan.IsBlocked).GroupBy(plan.StaysReadOnly))
         {
             yield return blocked.Key
-                ? $"these stay read-only, as they were at their first round: {Words.List(blocked)}; index.blocks.write=null lifts that"
-                : $"these take writes here, although the old cluster blocks them: {Words.List(blocked)}; index.blocks.write=true ends that";
+                ? $"these indices stay read-only, because they were read-only when first copied: {Words.List(blocked)}; "
+                    + "to allow writes, set index.blocks.write=null"
+                : $"these indices are read-only on the old cluster, but will accept writes here: {Words.List(blocked)}; "
+                    + "to block writes, set index.blocks.write=true";
         }
     }
 
-    /// <summary>A field that is named boost is an object.</summary>
+    /// <summary>
+    /// Returns whether the mapping uses the boost parameter. A field named "boost" does not count, because its value is an object.
+    /// </summary>
     private static bool HasBoost(JsonNode? mapping) => mapping switch
     {
         JsonObject members => (members["boost"] is JsonValue && members.ContainsKey("type")) || members.Any(each => HasBoost(each.Value)),

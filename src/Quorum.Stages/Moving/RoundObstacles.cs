@@ -6,7 +6,7 @@ using Quorum.Snapshots;
 
 namespace Quorum.Moving;
 
-/// <summary>Finds what keeps any round from restoring an index.</summary>
+/// <summary>Finds the problems that prevent an index from being restored in any round of a move.</summary>
 internal sealed class RoundObstacles(MovePlan plan)
 {
     private const int IdsPerMajor = 1_000_000;
@@ -33,65 +33,71 @@ internal sealed class RoundObstacles(MovePlan plan)
     private static Obstacle Partial(string index) =>
         new(index, "the snapshot lacks some of its shards", "make it green on the old cluster, and take a new snapshot");
 
-    /// <summary>A stream rolls over by itself, and its new write index would take writes that the next round cuts off.</summary>
+    /// <summary>
+    /// Rejects a data stream. It could roll over between rounds, and the next round would drop the writes to its new write index.
+    /// </summary>
     private Obstacle Stream(string name)
     {
         var restore = Advice.To("RestoreData").With("--restore-from", plan.Request.From).With("--restore-indices", name);
-        return new(name, "a data stream cannot come in rounds", $"deploy its template, stop its writers, take a snapshot, then {restore}");
+        return new(
+            name, "MoveIn cannot move a data stream", $"deploy its template, stop its writers, take a snapshot, then run {restore}");
     }
 
     private Obstacle? WhyNotReplaced(string index)
     {
         if (!Site.Indices.TryGetValue(index, out var here))
-            return new(index, "an alias or a data stream has that name here", "remove that one first");
+            return new(index, "an alias or a data stream has that name on this cluster", "remove the alias or data stream first");
 
         var delete = Obstacle.Delete(index);
         if (plan.MarkOf(index) is not { } mark)
-            return new(index, "it exists here, and this move did not make it or has ended", delete);
+            return new(index, "it already exists on this cluster, and is not part of an unfinished move from this source", delete);
 
         var writes = MoveMark.WritesOf(plan.Primaries[index]);
         if (mark.ShowsLaterWrites(writes))
-            return new(index, "it was written to here, and a round would undo that", delete);
+            return new(index, "it has received writes on this cluster, which another round would discard", delete);
         if (!here.IsOn(MoveMark.Block))
-            return new(index, "its write block was lifted here", mark.Writes is null ? delete : BlockAgain(index));
+            return new(index, "its write block was removed on this cluster", mark.Writes is null ? delete : BlockAgain(index));
         if (mark.MayHideWrites(here, writes))
-            return new(index, "a shard of it does not answer here", $"see {Advice.Status}; or, {delete}");
+            return new(index, "one of its shards does not respond on this cluster", $"see {Advice.Status}; or, {delete}");
 
         return mark.Taken > plan.Snapshot.StartTimeInMillis
-            ? new(index, "it has come from a newer snapshot already", "name the newest with --move-snapshot")
+            ? new(index, "it was already restored from a newer snapshot", "choose the newest snapshot with --move-snapshot")
             : null;
     }
 
     private static Remedy BlockAgain(string index) =>
-        $"put it back: {Superuser.Curl("PUT", $"/{Uri.EscapeDataString(index)}/_block/write")}";
+        $"add the write block again: {Superuser.Curl("PUT", $"/{Uri.EscapeDataString(index)}/_block/write")}";
 
     private IEnumerable<Obstacle> MisfitsOf(IndexSettings old)
     {
         var isKnown = int.TryParse(old["index.version.created"], CultureInfo.InvariantCulture, out var id);
         var major = id / IdsPerMajor;
         if (isKnown && major < Site.Oldest.Major - 1)
-            yield return new(old.Name, $"Elasticsearch {major} created it, which is too old for {Site.Oldest}", Obstacle.Reindex);
+            yield return new(old.Name, $"it was created by Elasticsearch {major}, which is too old for {Site.Oldest}", Obstacle.Reindex);
         if (old.IsMounted)
             yield return new(old.Name, "it is a searchable snapshot, whose data is in another repository", Obstacle.Reindex);
 
         foreach (var filter in Site.DeadFilters(old))
             yield return new(old.Name, $"no node matches {filter}: {old[filter]}", Obstacle.AddNodes);
 
-        // Without sizes, only a missing tier is left of what a site can lack.
+        // Leave out the index sizes, so that this checks only for a missing data tier and not for disk space.
         var site = Site with { Indices = new Dictionary<string, IndexSettings> { [old.Name] = old } };
         foreach (var lack in site.Lacks(plan.Snapshot with { IndexDetails = [] }, [new(old.Name, old.Name)]))
             yield return new(old.Name, lack, Obstacle.AddNodes);
     }
 
-    /// <summary>Only the old cluster can say whether an index was deleted, or the snapshot is of a part.</summary>
+    /// <summary>
+    /// Finds copied indices that this snapshot lacks. Without the old cluster's address, Quorum cannot know whether they were deleted or
+    /// just left out of the snapshot.
+    /// </summary>
     private IEnumerable<Obstacle> Unexplained()
     {
         var absent = plan.Old is null ? plan.Copies.Except(plan.Indices).ToList() : [];
-        Remedy remedy = $"take a snapshot that holds it; or, if the old cluster has deleted it: {OpenMove.Deleting(absent)}";
-        return absent.Select(index => new Obstacle(index, "an earlier round brought it, and this snapshot lacks it", remedy));
+        Remedy remedy = $"take a snapshot that includes it; or, if it was deleted on the old cluster, run {OpenMove.Deleting(absent)}";
+        return absent.Select(index => new Obstacle(index, "an earlier round copied it, but this snapshot lacks it", remedy));
     }
 
-    /// <summary>An index that is here already needs only what it has grown by.</summary>
+    /// <summary>Checks the disk space. An index that was copied earlier needs space only for its growth since then.</summary>
     private IEnumerable<Obstacle> LacksOfRoom(List<string> indices)
     {
         var growth = plan.Snapshot with { IndexDetails = indices.ToDictionary(index => index, GrowthOf) };

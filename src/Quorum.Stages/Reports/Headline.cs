@@ -12,7 +12,7 @@ internal sealed partial class Headline(RunReport report)
 
     private readonly RunSubject _subject = report.Subject;
 
-    // The embedded AWS starts for the sake of the commands after it.
+    // LocalUp only prepares for the later commands, so it is left out unless it failed or was the only stage.
     private readonly List<StageOutcome> _stages =
     [
         .. report.Stages.Where(stage =>
@@ -23,7 +23,10 @@ internal sealed partial class Headline(RunReport report)
 
     private string Cluster => NamesDeployedCommit ? $"{report.ClusterName} at {_subject.DeployedCommit}" : report.ClusterName;
 
-    /// <summary>What only looks gives the same verdict from any checkout, so the cluster's commit is the one to name.</summary>
+    /// <summary>
+    /// True when the headline shows the deployed commit instead of the checkout's commit. A read-only command gives the same result from
+    /// any checkout.
+    /// </summary>
     private bool NamesDeployedCommit =>
         _subject.DeployedCommit is not null && !_stages.Exists(stage => _subject.IsOfTheDeployment(stage.Stage));
 
@@ -46,7 +49,7 @@ internal sealed partial class Headline(RunReport report)
         var lastChange = works.FindLast(stage => stage.Result == StageResult.Changed);
         if (lastChange is not null) return $"is done{Detail(lastChange)}";
 
-        // Each stage of a deployment has its own reason.
+        // Show the reason only for a single stage, because each stage of a deployment has a different reason.
         var reason = works is [var only] ? Detail(only) : "";
         return _subject.IsDryRun ? $"would have nothing to do (a dry run){reason}" : $"had nothing to do{reason}";
     }
@@ -86,7 +89,7 @@ internal sealed partial class Headline(RunReport report)
             : $"{Name(done)} is done, but the smoke test failed {checks}{found}";
     }
 
-    /// <summary>Returns the work of these stages, with the commit that it was run from.</summary>
+    /// <summary>Returns the name of the command that these stages belong to, with the commit that it was run from.</summary>
     private string Name(IEnumerable<StageOutcome> stages)
     {
         var works = stages.Select(stage => _subject.WorkOf(stage.Stage)).Distinct().ToList();
@@ -96,7 +99,7 @@ internal sealed partial class Headline(RunReport report)
         return works.LastOrDefault() == _subject.Deployment ? $"{name} of {_subject.Commit}" : $"{name} (run at {_subject.Commit})";
     }
 
-    /// <summary>A run can succeed and still have news that somebody must act on.</summary>
+    /// <summary>Returns the findings or the warning count of a successful run, because someone may have to act on them.</summary>
     private string News(string beforeFindings, string beforeWarnings)
     {
         if (_subject.Findings.Count > 0) return $"{beforeFindings}found {Findings}";
@@ -105,7 +108,7 @@ internal sealed partial class Headline(RunReport report)
         return warnings == 0 ? "" : beforeWarnings + Words.Count(warnings, "warning");
     }
 
-    /// <summary>Returns as many whole clauses of the stage's own summary as a headline has room for.</summary>
+    /// <summary>Returns as many complete clauses of the stage's summary as fit in a headline.</summary>
     private static string Detail(StageOutcome stage)
     {
         var line = stage.Summary.Split('\n')[0];

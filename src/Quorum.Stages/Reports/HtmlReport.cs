@@ -64,7 +64,7 @@ public static class HtmlReport
         if (report.Proof is { } proof)
         {
             if (proof.IsReadBack) Figure($"{proof.Lost.Count}", $"lost of {proof.Acknowledged} acknowledged writes");
-            else Figure($"{proof.Acknowledged}", "acknowledged writes, not read back");
+            else Figure($"{proof.Acknowledged}", "acknowledged writes (not verified)");
             Figure(Durations.Text(proof.LongestWriteGap), "longest time without a write");
         }
         if (report.Smoke is { } smoke)
@@ -126,7 +126,7 @@ public static class HtmlReport
     {
         if (!isTold) page.Add($"<div class=\"box{(roll.Outcome == "completed" ? "" : " bad")}\">{roll.Reason}</div>");
         page.Add($"<p class=\"soft\">{Durations.Day(roll.Started)}, {Durations.Text(roll.Ended - roll.Started)}, ")
-            .Add($"{Words.Count(roll.Sets, "set")}, {Words.Count(roll.Elections, "election")}</p>")
+            .Add($"{Words.Count(roll.Sets, "set")} of slots, {Words.Count(roll.Elections, "master election")}</p>")
             .Add($"<div class=\"timeline\">\n")
             .Add($"{TimelineSvg.Draw(roll)}</div><div class=\"legend\" aria-hidden=\"true\">");
         Key("serve", "serving");
@@ -134,7 +134,7 @@ public static class HtmlReport
             Key(TimelineSvg.Class(activity), activity == SlotActivity.RollingBack ? "rolling back" : TimelineSvg.Class(activity));
         foreach (var status in roll.Health.Select(span => span.Status).Distinct().Order())
             Key(TimelineSvg.Class(status), $"health {status.ToString().ToLowerInvariant()}");
-        if (roll.Gaps.Count > 0) Key("gap", "gap: a test client got no answer");
+        if (roll.Gaps.Count > 0) Key("gap", "gap: a test client got no response");
         page.Add($"</div><details><summary>The timeline as text</summary>");
         page.Table(
             "Slots",
@@ -166,7 +166,7 @@ public static class HtmlReport
         var (style, verdict) =
             proof.Proved ? ("good", "✓ nothing acknowledged was lost")
             : proof.IsReadBack ? ("bad", "✗ not proved")
-            : ("warn", "not read back: the run ended before that");
+            : ("warn", "not verified: the run stopped before it could read the test writes back");
         page.Add($"<p class=\"{style}\"><b>{verdict}</b></p><p>{proof}</p>");
         if (proof.Lost.Count + proof.Disagreements.Count > 0)
             page.Table(
@@ -176,7 +176,7 @@ public static class HtmlReport
                  .. proof.Disagreements.Select(text => Row("bad", "disagreement", text))]);
         if (proof.Gaps.Count > 0)
             page.Table(
-                "Times without an answer",
+                "Periods without a response",
                 ["Client", "Time", "From", "To"],
                 proof.Gaps.Select(gap =>
                     Row("", gap.Client, Durations.Text(gap.Length), Durations.Clock(gap.From), Durations.Clock(gap.To))));
@@ -188,7 +188,7 @@ public static class HtmlReport
         var which = (before, after) switch
         {
             (null, _) => "After the run",
-            (_, null) => "Before the run; what is there now could not be read",
+            (_, null) => "Before the run (the current state could not be read)",
             _ => "Before → after the run",
         };
         var health = new[] { before, after }.OfType<ClusterStatus>().Select(status => status.Health.ToString().ToLowerInvariant());
@@ -201,7 +201,7 @@ public static class HtmlReport
             var changed = zone.Count(slot => Change(slot, each => each.Version + each.Digest).Contains('→'));
             var here = there == zone.Count() ? all : $"{there} of {all} in the cluster";
             page.Table(
-                $"{zone.Key}: {here}{(changed > 0 ? $", {changed} on another image" : "")}",
+                $"{zone.Key}: {here}{(changed > 0 ? $", {changed} with a changed image" : "")}",
                 ["Slot", "State", "Version", "Digest", "Load"],
                 zone.OrderBy(slot => slot.Name, StringComparer.Ordinal).Select(slot => Row(
                     slot.InCluster ? "" : "bad", slot.Name, StateOf(slot), Change(slot, each => each.Version),

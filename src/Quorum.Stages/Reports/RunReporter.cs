@@ -18,20 +18,21 @@ namespace Quorum.Reports;
 /// <summary>Gathers the results of a run into the report that people read.</summary>
 internal sealed class RunReporter(QuorumSettings settings, RunResults results, RunSubject subject)
 {
-    /// <summary>Returns the checkout's commit as people read it, or null without git.</summary>
-    /// <param name="deploys">Edits count only for a deployment. Other commands, such as PinAmi, make edits themselves.</param>
+    /// <summary>Returns the checkout's short commit hash for display, or null without git.</summary>
+    /// <param name="deploys">Uncommitted changes are mentioned only for a deployment, because commands such as PinAmi edit files
+    /// themselves.</param>
     public static string? CommitOf(string root, bool deploys = false)
     {
         var checkout = new Checkout(root);
         var head = checkout.Head();
         if (head is null) return null;
 
-        // A workflow puts folders of its own into the checkout.
+        // Ignore uncommitted changes in a CI job, because the workflow adds its own folders to the checkout.
         var hasEdits = deploys && Invocation.Current is not { IsJob: true } && checkout.IsDirty();
         return Checkout.Short(head) + (hasEdits ? " with uncommitted changes" : "");
     }
 
-    /// <param name="failure">What the first failed stage said. It is empty when none failed.</param>
+    /// <param name="failure">The error message of the first failed stage, or empty if no stage failed.</param>
     public RunReport Report(IReadOnlyList<StageOutcome> outcomes, string failure, DateTimeOffset now)
     {
         var proof = results.Of<RolledCluster>()?.Proof ?? results.Of<DrillResult>()?.Proof;
@@ -68,8 +69,8 @@ internal sealed class RunReporter(QuorumSettings settings, RunResults results, R
 
     private IEnumerable<string> Findings()
     {
-        if (results.Of<DriftReport>() is { Changes.Count: > 0 and var changes }) yield return $"{Words.Count(changes, "change")} by hand";
-        if (results.Of<RoomReport>()?.Tiers.Any(tier => tier.IsUrgent) == true) yield return "too little room on the disks";
+        if (results.Of<DriftReport>() is { Changes.Count: > 0 and var changes }) yield return Words.Count(changes, "manual change");
+        if (results.Of<RoomReport>()?.Tiers.Any(tier => tier.IsUrgent) == true) yield return "too little free disk space";
         if (results.Of<EndingList>() is { Due.Count: > 0 and var due }) yield return $"{Words.Count(due, "thing")} to renew";
     }
 }

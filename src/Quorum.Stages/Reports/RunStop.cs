@@ -1,9 +1,9 @@
 namespace Quorum.Reports;
 
-/// <summary>How the first failure has ended a run.</summary>
+/// <summary>The kind of failure that stopped a run.</summary>
 internal enum RunStop
 {
-    /// <summary>Nothing more is known than the stage that failed.</summary>
+    /// <summary>A stage failed, and no more specific reason is known.</summary>
     Failed,
 
     /// <summary>A deployment was refused, or failed, before its first lasting change.</summary>
@@ -14,6 +14,6 @@ internal enum RunStop
 
     Interrupted,
 
-    /// <summary>The run has stopped by itself, because its job or its credentials were about to end.</summary>
+    /// <summary>The run stopped itself, because its CI job was about to time out or its credentials were about to expire.</summary>
     OutOfTime,
 }

@@ -1,32 +1,32 @@
 namespace Quorum.Reports;
 
-/// <summary>What a run was started for and how it stopped. The outcomes of its stages do not tell that.</summary>
+/// <summary>The purpose of a run and the reason why it stopped, neither of which is in the outcomes of its stages.</summary>
 internal sealed record RunSubject
 {
     private static readonly string[] DeploymentStages =
         ["BuildImage", "PushToEcr", "ProvisionInfra", "RollService", "SmokeTestCluster"];
 
-    /// <summary>The target for which the stages of a deployment ran. It is null in a run that deploys nothing.</summary>
+    /// <summary>The build target that ran the deployment stages, or null if the run deploys nothing.</summary>
     public string? Deployment { get; init; }
 
     public bool IsDryRun { get; init; }
 
     public RunStop Stop { get; init; }
 
-    /// <summary>The checkout's commit as people read it. It is null without git.</summary>
+    /// <summary>The checkout's short commit hash for display, or null without git.</summary>
     public string? Commit { get; init; }
 
-    /// <summary>The commit that the cluster has. Only commands that look at the cluster read it.</summary>
+    /// <summary>The commit that is deployed to the cluster. It is set only by commands that inspect the cluster.</summary>
     public string? DeployedCommit { get; init; }
 
-    /// <summary>What a smoke test has found besides its checks. Each follows the word "found".</summary>
+    /// <summary>Problems that the smoke test found outside its checks. Each is a phrase that can follow the word "found".</summary>
     public IReadOnlyList<string> Findings { get; init; } = [];
 
-    /// <summary>The warnings behind those findings. A test that fails has no outcome to carry them.</summary>
+    /// <summary>The detailed warnings for the findings. They are kept here because a failed smoke test returns no outcome.</summary>
     public IReadOnlyList<KeyValuePair<string, string>> Facts { get; init; } = [];
 
     /// <summary>
-    /// Says what became of the work, where the stage that happened to stop it would mislead. Otherwise it is null.
+    /// A phrase that describes how the run stopped, for cases where blaming the current stage would mislead. Otherwise null.
     /// </summary>
     public string? Refusal => Stop switch
     {
@@ -38,9 +38,11 @@ internal sealed record RunSubject
 
     public bool IsOfTheDeployment(string stage) => Deployment is not null && DeploymentStages.Contains(stage);
 
-    /// <summary>Says whether a stage is one of a deployment, and comes before its smoke test.</summary>
+    /// <summary>Returns whether the stage is a deployment stage that runs before the smoke test.</summary>
     public bool LeadsToTheCluster(string stage) => IsOfTheDeployment(stage) && stage != DeploymentStages[^1];
 
-    /// <summary>Returns the name under which people know the work that a stage is part of.</summary>
+    /// <summary>
+    /// Returns the name to show for a stage: the deployment's target for a deployment stage, otherwise the stage's own name.
+    /// </summary>
     public string WorkOf(string stage) => IsOfTheDeployment(stage) ? Deployment! : stage;
 }

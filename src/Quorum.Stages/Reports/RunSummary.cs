@@ -37,7 +37,7 @@ public static class RunSummary
         var output = console.Profile.Out.Writer;
         var simulated = stages.FirstOrDefault(stage => stage.Facts.Any(fact => fact is { Key: "Runtime", Value: "simulated" }));
         // Where an engine runs, the stage has named the way to real nodes itself.
-        var general = simulated is { Next: [] } ? " With a Docker engine, a new cluster gets the real one." : "";
+        var general = simulated is { Next: [] } ? " With a Docker engine, a new cluster runs real Elasticsearch." : "";
         if (simulated is not null) output.WriteLine($"The nodes are simulated: no Elasticsearch runs.{general}");
         foreach (var failed in stages.Where(stage => stage.Result == StageResult.Failed))
         {

@@ -8,7 +8,7 @@ using Quorum.Running;
 
 namespace Quorum.Reports;
 
-/// <summary>Hands what a run has found to the later steps and jobs of a GitHub workflow.</summary>
+/// <summary>Writes a run's results as step outputs for the later steps and jobs of a GitHub workflow.</summary>
 internal sealed class StepOutputs(GitHubActions github, RunResults results)
 {
     public void Write(RunReport report)

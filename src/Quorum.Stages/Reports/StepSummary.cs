@@ -37,7 +37,7 @@ public static class StepSummary
         if (report.Roll is { IsIdle: false } roll) Roll(text, roll, report.IsTold(roll.Reason));
         if (report.Proof is { } proof)
         {
-            var verdict = proof.Proved ? "nothing lost" : proof.IsReadBack ? "❌ not proved" : "not read back";
+            var verdict = proof.Proved ? "nothing lost" : proof.IsReadBack ? "❌ not proved" : "not verified";
             text.Append($"\n### Write proof: {verdict}\n\n{Markdown.Inline(proof.ToString())}\n");
         }
         if (report.Smoke is { } smoke) Smoke(text, smoke);
@@ -58,11 +58,11 @@ public static class StepSummary
         text.Append($"\n### Roll: {Markdown.Inline(roll.Outcome)} in {Durations.Text(roll.Ended - roll.Started)}\n\n");
         if (!isTold) text.Append($"{Markdown.Inline(roll.Reason)}\n\n");
         var red = roll.Health.Count(span => span.Status == HealthStatus.Red);
-        text.Append($"{roll.SlotsText}; {Words.Count(roll.Sets, "set")}, {Words.Count(roll.Elections, "election")}, ")
-            .Append($"red {Words.Count(red, "time")}\n\n");
+        text.Append($"{roll.SlotsText}; {Words.Count(roll.Sets, "set")} of slots, {Words.Count(roll.Elections, "master election")}, ")
+            .Append($"health was red {Words.Count(red, "time")}\n\n");
         Table(
             text,
-            ["Slot", "Zone", "From", "To", "Away", "Revision"],
+            ["Slot", "Zone", "From", "To", "Down for", "Revision"],
             from slot in roll.Slots
             where slot.Spans.Count > 0
             let began = slot.Spans[0].From
@@ -103,7 +103,7 @@ public static class StepSummary
         var clean = smoke.Checks.Where(check => check.Verdict != Verdict.Fail && !check.PassedOnRetry).ToList();
         if (smoke.Checks.Count > clean.Count) Checks(text, smoke.Checks.Except(clean));
         if (clean.Count == 0) return;
-        text.Append($"\n<details><summary>{Words.Count(clean.Count, "check")} passed at once or skipped</summary>\n\n");
+        text.Append($"\n<details><summary>{Words.Count(clean.Count, "check")} passed on the first attempt or skipped</summary>\n\n");
         Checks(text, clean);
         text.Append("\n</details>\n");
     }
