@@ -59,7 +59,7 @@ internal sealed class TimelineSvg
         foreach (var client in roll.Gaps.GroupBy(gap => gap.Client).OrderBy(client => client.Key, StringComparer.Ordinal))
         {
             drawing.Row($"{client.Key} gaps", "", BandHeight + 2);
-            foreach (var gap in client) drawing.Bar("gap", gap.From, gap.To, $"{client.Key} without an answer");
+            foreach (var gap in client) drawing.Bar("gap", gap.From, gap.To, $"{client.Key} got no response");
         }
         if (roll.Waits.Count > 0) drawing.Row("waits", "", BandHeight + 2);
         foreach (var wait in roll.Waits) drawing.Bar("wait", wait.From, wait.To, $"waited for {wait.Rule}", wait.Reason);
@@ -72,7 +72,7 @@ internal sealed class TimelineSvg
     {
         var from = slot.Added is { } added ? X(added) : 0;
         var to = slot.Removed is { } removed ? X(removed) : 100;
-        Rect("serve", from, Math.Max(to - from, 0), 2, $"{slot.Name} serves where nothing else is shown");
+        Rect("serve", from, Math.Max(to - from, 0), 2, $"{slot.Name} is serving, except where another activity is shown");
     }
 
     /// <summary>Rows go from top to bottom, each with a name in the column and bars in the picture.</summary>

@@ -4,20 +4,24 @@ using Quorum.Reporting;
 
 namespace Quorum.Reports;
 
-/// <summary>Writes a job's advice as a start of its workflow, because the reader may have no rights at a desk.</summary>
+/// <summary>
+/// Rewrites a CI job's advice as <c>gh workflow run</c> commands, because the reader may have no AWS permissions on their workstation.
+/// </summary>
 /// <param name="variable">Reads an environment variable of the run.</param>
 /// <param name="commit">Returns the commit of the run's checkout.</param>
 internal sealed partial class WorkflowInputs(Func<string, string?> variable, Func<string?> commit)
 {
-    /// <summary>Only a job that takes these inputs sets it, to the name of its GitHub environment.</summary>
+    /// <summary>
+    /// The variable with the name of the job's GitHub environment. It is set only by jobs that accept the workflow inputs.
+    /// </summary>
     public const string EnvironmentVariable = "QUORUM_WORKFLOW_ENVIRONMENT";
 
-    /// <summary>The workflow's input <c>only</c>. It is empty where the workflow is older than that input.</summary>
+    /// <summary>The variable with the workflow input <c>only</c>. It is empty in older workflows that lack this input.</summary>
     public const string OnlyVariable = "QUORUM_WORKFLOW_ONLY";
 
     private const string Refresh = $"{Invocation.Script} RefreshInstances", Deploy = $"{Invocation.Script} Deploy";
 
-    /// <summary>GitHub names the workflow that was started, as <c>owner/name/.github/workflows/file@ref</c>.</summary>
+    /// <summary>The file name of the running workflow, which GitHub reports as <c>owner/name/.github/workflows/file@ref</c>.</summary>
     private string WorkflowFile =>
         variable("GITHUB_WORKFLOW_REF") is { Length: > 0 } named ? Path.GetFileName(named.Split('@')[0]) : "deploy.yml";
 
@@ -38,10 +42,12 @@ internal sealed partial class WorkflowInputs(Func<string, string?> variable, Fun
         if (starts is []) return "";
 
         var lines = string.Concat(starts.Select(start => $"- `{start}`\n"));
-        return $"\n### The same advice for this workflow\n\n{lines}";
+        return $"\n### How to follow this advice with this workflow\n\n{lines}";
     }
 
-    /// <summary>Production follows staging as usual, unless this run was not to reach it.</summary>
+    /// <summary>
+    /// Returns the input that limits the next run to this environment. It is omitted if production is still to be deployed after staging.
+    /// </summary>
     private string OnlyUnfinished(string environment) => variable(OnlyVariable) switch
     {
         null or "" => "",
@@ -56,13 +62,13 @@ internal sealed partial class WorkflowInputs(Func<string, string?> variable, Fun
 
     private string Start(string advice, string environment, bool hasSucceeded)
     {
-        // A run that has failed needs its own options again, or the earlier refusal would come back.
+        // Repeat the options of a failed run. Otherwise the next run would hit the refusals that these options overrode.
         var typed = hasSucceeded ? "" : $"{Advice.Again}";
         var inputs = InputsIn($"{typed} {advice}");
         if (inputs.Count > 0) inputs.Insert(0, $"options-for={environment}");
         if (IsRefresh(advice) || IsRefresh(typed)) inputs.Add("refresh-instances=true");
 
-        // A new run takes the newest commit, and the reader has agreed only to what this one would do.
+        // Pin the commit. A new run would otherwise deploy the newest commit, whose changes the user has not approved.
         if (!hasSucceeded && commit() is { } own) inputs.Add($"commit={own}");
 
         return $"gh workflow run {WorkflowFile}{string.Concat(inputs.Select(input => $" -f {input}"))}";
@@ -77,7 +83,7 @@ internal sealed partial class WorkflowInputs(Func<string, string?> variable, Fun
             string.Join('+', values.SelectMany(value => value.Success ? value.Value.Split('+') : ["true"]).Distinct());
     }
 
-    // A value is what read-options.sh takes, without the comma or full stop of the sentence around it.
+    // Matches the option values that read-options.sh accepts, without a trailing comma or full stop.
     [GeneratedRegex(
         @"--(?<name>clients-restarted)"
         + @"|--(?<name>confirm|allow|allow-versions|skip-rules) (?<value>[A-Za-z0-9/]([A-Za-z0-9+,._:/-]*[A-Za-z0-9/])?)")]

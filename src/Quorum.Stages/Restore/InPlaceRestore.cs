@@ -7,8 +7,8 @@ using Quorum.Snapshots.Repair;
 namespace Quorum.Restore;
 
 /// <summary>
-/// The part of a restore that mends indices which exist and have lost shards. It saves each that can be saved, and
-/// names the others with their own next steps.
+/// The part of a restore that repairs existing indices with lost shards. It repairs as many indices as possible, and reports a next step
+/// for each of the others.
 /// </summary>
 internal sealed class InPlaceRestore(RestoreSession session, MendSite site, MendStore store, MendPlan plan)
 {
@@ -16,10 +16,10 @@ internal sealed class InPlaceRestore(RestoreSession session, MendSite site, Mend
 
     public MendPlan Plan => plan;
 
-    /// <summary>The request for all that is not mended in place. It is null when there is nothing else.</summary>
+    /// <summary>The part of the request that is not repaired in place, or null if nothing else was requested.</summary>
     public RestoreRequest? Others { get; private init; }
 
-    /// <summary>What each mended index holds now.</summary>
+    /// <summary>One line for each repaired index that describes its contents.</summary>
     public List<string> Results { get; } = [];
 
     private CancellationToken Cancellation => session.Run.Cancellation;
@@ -49,7 +49,8 @@ internal sealed class InPlaceRestore(RestoreSession session, MendSite site, Mend
         return new(session, site, store, plan) { Others = asked.Rest };
     }
 
-    /// <exception cref="StageException">A shard would be given up, and the cluster's name was not given.</exception>
+    /// <exception cref="StageException">The repair would discard a lost shard, and the user has not confirmed with the cluster's
+    /// name.</exception>
     public void RequireConfirmed(string? confirm)
     {
         if (plan.Damaged.Count == 0 || session.Run.Settings.Consent.Confirms(confirm)) return;
@@ -58,8 +59,8 @@ internal sealed class InPlaceRestore(RestoreSession session, MendSite site, Mend
         var refusing = plan.Damaged.Where(index => index.Stream is null).Select(index => index.Name).ToList();
         var stopped = refusing is [] ? "" : $", and the shippers of {RestoreSelection.Listed(refusing)} are stopped";
         throw new StageException(
-            $"Nothing was changed: what {shards} got after the snapshot would be given up for good.",
-            $"if no volume has it any more{stopped}: {session.Run.Settings.Consent.Confirming}");
+            $"Nothing was changed: the repair would permanently discard everything written to {shards} after the snapshot.",
+            $"if no volume has that data any more{stopped}: {session.Run.Settings.Consent.Confirming}");
     }
 
     /// <inheritdoc cref="RestoreSession.AdoptRefillsAsync"/>
@@ -77,7 +78,7 @@ internal sealed class InPlaceRestore(RestoreSession session, MendSite site, Mend
         if (whyYellow is not null) session.Warn(whyYellow);
     }
 
-    /// <exception cref="StageException">An index is not mended. Each has its own next step.</exception>
+    /// <exception cref="StageException">Some indices were not repaired. The error gives a next step for each.</exception>
     public void RequireAllMended()
     {
         if (_left.Count == 0) return;
@@ -86,13 +87,13 @@ internal sealed class InPlaceRestore(RestoreSession session, MendSite site, Mend
         var names = RestoreSelection.Listed(_left.Select(left => left.Name));
         var reasons = string.Concat(_left.Select(left => $"{Environment.NewLine}  {left.Problem.What}"));
         var remedies = _left.Select(left => left.Problem.Remedy).DistinctBy(remedy => remedy.ToString());
-        throw new StageException($"Not mended: {names}{reasons}", Remedy.Join(remedies));
+        throw new StageException($"These indices were not repaired: {names}{reasons}", Remedy.Join(remedies));
     }
 
     private async Task MendAsync(DamagedIndex index)
     {
-        // A mend that is cut off must begin again, and would have refused writes for nothing.
-        RunEnd.Current?.Require(site.Clock.Now, index.Time?.Mend ?? TimeSpan.Zero, $"the mend of {index}");
+        // Start only if enough time is left. An interrupted repair must start over, and would have blocked writes for nothing.
+        RunEnd.Current?.Require(site.Clock.Now, index.Time?.Mend ?? TimeSpan.Zero, $"the repair of {index}");
 
         var mend = MendOf(index.Name);
         try
@@ -102,7 +103,7 @@ internal sealed class InPlaceRestore(RestoreSession session, MendSite site, Mend
         }
         catch (Exception failure) when (failure is StageException || IsRefusal(failure))
         {
-            // Once the index is replaced, only the proved copy has its surviving shards.
+            // Do not abandon the repair once the index is replaced, because only the verified copy still has the surviving shards.
             if (store.Record.Of(index.Name) is null || await mend.HasReplacedAsync(Cancellation)) throw;
 
             _left.Add(failure is UnfaithfulCopyException
@@ -114,21 +115,24 @@ internal sealed class InPlaceRestore(RestoreSession session, MendSite site, Mend
 
         await FinishAsync(index.Name, resumes: false);
         var taken = Durations.Day(index.Snapshot.Started);
-        session.Warn($"the snapshot lacks what was written to {index} after {taken}; that is lost");
+        session.Warn($"anything written to {index} after {taken} is lost, because it is not in the snapshot");
     }
 
-    /// <summary>After a call without a whole answer, nobody knows what it has done. The record then stays.</summary>
+    /// <summary>
+    /// Returns whether Elasticsearch clearly rejected the request. After a missing or partial response the effect is unknown, so the
+    /// repair's record must be kept.
+    /// </summary>
     private static bool IsRefusal(Exception failure) =>
         failure is ElasticsearchException { Status: not null, Type: not ElasticsearchException.TypePartial };
 
     private static LeftIndex Left(string index, Exception failure)
     {
-        Remedy tryAgain = $"remove the cause, then {Advice.Again}";
+        Remedy tryAgain = $"fix the cause, then run {Advice.Again}";
         var remedy = (failure as StageException)?.Remedy ?? tryAgain;
         return new(index, new($"{index}: {failure.Message}", remedy));
     }
 
-    /// <summary>The next run begins anew, so clients need not wait for it after Ctrl+C or a lost answer.</summary>
+    /// <summary>Prepares the repair. After Ctrl+C or a lost response it unblocks writes, because the next run starts over anyway.</summary>
     private async Task PrepareAsync(IndexMend mend, DamagedIndex index)
     {
         try
@@ -137,14 +141,17 @@ internal sealed class InPlaceRestore(RestoreSession session, MendSite site, Mend
         }
         catch (Exception failure) when (failure is not StageException && !IsRefusal(failure))
         {
-            // A run that has taken over the lock may be holding the writes itself. The first failure matters more.
+            // Keep the write block if another run has taken over the lock, because that run may rely on it. Errors from unblocking are
+            // ignored so that they do not hide the original failure.
             if (session.Run.Context.Lock.LostTo is null)
                 await mend.ReleaseAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             throw;
         }
     }
 
-    /// <summary>An index that is stuck keeps its record and its copy, and the others go on.</summary>
+    /// <summary>
+    /// Finishes the repair of one index. If that fails, the index keeps its record and its copy, and the other repairs continue.
+    /// </summary>
     private async Task FinishAsync(string index, bool resumes)
     {
         var mend = MendOf(index);

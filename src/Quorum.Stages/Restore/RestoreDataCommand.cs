@@ -17,8 +17,8 @@ using Quorum.Snapshots.Restore;
 namespace Quorum.Restore;
 
 /// <summary>
-/// Gets data back from a snapshot: it plans, restores the cluster's state and the indices, and proves the result. The
-/// same command continues an interrupted run.
+/// Restores the cluster state and indices from a snapshot, and verifies the result. Running the same command again resumes an interrupted
+/// restore.
 /// </summary>
 internal sealed record RestoreDataCommand(
     string? RestoreSnapshot,
@@ -37,7 +37,9 @@ internal sealed record RestoreDataCommand(
 
     public override string Example => "--restore-indices books --restore-prefix restored-";
 
-    /// <summary>It is made from the request, because a program gives that without the options.</summary>
+    /// <summary>
+    /// The command that resumes this restore. It is built from the request, because API callers pass no command-line options.
+    /// </summary>
     public override Advice Finish => TypedOptions.Of(new RestoreDataCommand(
         Request.Snapshot,
         Joined(Request.Indices),
@@ -49,7 +51,7 @@ internal sealed record RestoreDataCommand(
 
     private bool ReplacesState => Request.IsWholeCluster || Request.Features.Length > 0;
 
-    /// <summary>The options, read and checked.</summary>
+    /// <summary>The parsed and validated options.</summary>
     private RestoreRequest Request
     {
         get => field ??= RestoreRequest.Read(
@@ -57,15 +59,15 @@ internal sealed record RestoreDataCommand(
         init;
     }
 
-    /// <summary>Returns the command for a request that is read already.</summary>
+    /// <summary>Returns the command for a request that has already been parsed.</summary>
     public static RestoreDataCommand For(RestoreRequest request) =>
         new(null, null, null, null, null) { Request = request };
 
     public override void Check() => _ = Request;
 
     /// <summary>
-    /// A failure names a next step for each index, and the same command would only fail again. Only a state that is
-    /// half replaced has to be finished. An unfinished mending has its own record.
+    /// Returns true only if the cluster state is partly replaced. Other failures print a next step for each index, and repeating the
+    /// command would fail again. An unfinished repair is tracked in its own record.
     /// </summary>
     public override async Task<bool> LeavesWorkAsync(CommandRun run, Exception failure) =>
         ReplacesState && await RestoreSession.IsOpenAsync(run, Request);
@@ -93,13 +95,16 @@ internal sealed record RestoreDataCommand(
             inPlace.RequireAllMended();
             plans.RequireAllSaved(session.Repository);
 
-            // This comes last, because the restored state and cluster/ may have brought what the indices need.
+            // Check for missing definitions last, because the restored state or cluster/ may have just added them.
             var indices = plans.All.SelectMany(plan => plan.Indices).Select(index => index.As).ToHashSet();
             return outcome.Warn(await new IndexNeeds(session.Client, run.Cancellation).WarningsAsync(indices));
         }
     }
 
-    /// <summary>A checkout that is behind must not remove a colleague's users, and must not fail the rescue.</summary>
+    /// <summary>
+    /// Applies the definitions in <c>cluster/</c>. An outdated checkout only causes a warning, so that it neither removes a colleague's
+    /// users nor fails the restore.
+    /// </summary>
     private static async Task<StageOutcome> ApplyFolderAsync(
         CommandRun run, ProvisionedCluster cluster, ClusterDeclarations declarations, StageOutcome outcome)
     {
@@ -119,7 +124,7 @@ internal sealed record RestoreDataCommand(
     private static async Task<StageOutcome> PutBackAsync(
         CommandRun run, ProvisionedCluster cluster, ClusterDeclarations declarations, StageOutcome outcome)
     {
-        // The restored state may lack Quorum's users, what cluster/ declares, and Kibana's token.
+        // The restored state may lack Quorum's users, the definitions from cluster/, and Kibana's service token.
         outcome = await new OwnUsers(cluster, run.Progress).RequireAsync(outcome, run.Cancellation);
         outcome = await ApplyFolderAsync(run, cluster, declarations, outcome);
         if (cluster.Kibana is { } kibana) await kibana.RenewAsync(run.Progress, run.Cancellation);
@@ -130,7 +135,7 @@ internal sealed record RestoreDataCommand(
     {
         var cluster = await run.ClusterAsync();
 
-        // Another cluster's repository is registered while it is read. That needs the lock, also in a dry run.
+        // Even a dry run needs the lock to read another cluster's repository, because it must register the repository temporarily.
         await using var hold = Request.From is null ? null : await run.Context.Lock.HoldAsync(run.Cancellation);
         return await PlanAndAsync(run, cluster, changes: false, Describe);
 
@@ -142,7 +147,9 @@ internal sealed record RestoreDataCommand(
         }
     }
 
-    /// <summary>Makes and shows the plan, and hands it on. A foreign repository is open only meanwhile.</summary>
+    /// <summary>
+    /// Builds and prints the plan, then passes it to the callback. Another cluster's repository is registered only during this call.
+    /// </summary>
     private async Task<StageOutcome> PlanAndAsync(
         CommandRun run,
         ProvisionedCluster cluster,
@@ -151,8 +158,8 @@ internal sealed record RestoreDataCommand(
     {
         if (Request.Before > run.Context.Clock.Now)
             throw new StageException(
-                $"Nothing was changed: {Durations.Day(Request.Before.Value)} lies in the future.",
-                "check the zone in --restore-before, or leave it out for the newest snapshot");
+                $"Nothing was changed: the time in --restore-before, {Durations.Day(Request.Before.Value)}, lies in the future.",
+                "check the time zone in --restore-before, or omit the option to use the newest snapshot");
 
         RestoreSession? session = null;
         try
@@ -173,7 +180,7 @@ internal sealed record RestoreDataCommand(
             var cause = e is ElasticsearchException { Cause: not null } refused ? $": {refused.Cause}" : "";
             throw new StageException(
                 $"The restore stopped: {e.Message}{cause}",
-                $"remove the cause, then {Advice.Again}\nsee {Advice.Docs("restore")}",
+                $"fix the cause, then run {Advice.Again}\nsee {Advice.Docs("restore")}",
                 e);
         }
         finally
@@ -203,7 +210,7 @@ internal sealed record RestoreDataCommand(
         var record = session.Record ?? await session.BeginAsync(plans, inPlace.Others!);
         record = await new StateRestore(session).RunAsync(plans.First, record);
 
-        // Red indices are mended in place, and then the missing ones come back.
+        // Repair the red indices in place first, then restore the missing indices.
         await inPlace.RunAsync();
         var proofs = new List<RestoreProof>();
         foreach (var plan in plans.All)
@@ -212,7 +219,7 @@ internal sealed record RestoreDataCommand(
             proofs.AddRange(await RestoreProof.ReadAsync(session.Client, plan, run.Progress, run.Cancellation));
         }
 
-        // The summary counts all of them.
+        // If there are too many results, print only the worst. The summary still counts all indices.
         var worstFirst = proofs.OrderByDescending(proof => (proof.Fails, proof is { Against: not null, Same: false }));
         var shown = proofs.Count <= RestoreSelection.MostLines ? proofs : [.. worstFirst.Take(RestoreSelection.MostLines)];
         foreach (var proof in shown) run.Output.Say($"{proof.Index}: {proof}");
@@ -233,7 +240,7 @@ internal sealed record RestoreDataCommand(
         return outcome.Advising($"for each application's new address, CA and login: {Advice.FirstApplication}");
     }
 
-    /// <returns>The record, which says afterwards that these indices have their aliases.</returns>
+    /// <returns>The updated record, which notes that the aliases of these indices are restored.</returns>
     private static async Task<RestoreRecord> RestoreIndicesAsync(
         RestoreSession session, RestorePlans plans, RestorePlan plan, RestoreRecord record)
     {
@@ -257,8 +264,8 @@ internal sealed record RestoreDataCommand(
         var indices = await session.Client.IndexSettingsAsync(session.Run.Cancellation);
         if (OpenMove.Among(indices.IntersectBy(proofs.Select(proof => proof.Index), index => index.Name)) is not { } move) return;
 
-        session.Warn($"the snapshot is from between two rounds of a move, so it has brought {move}; "
-            + $"a later one may hold more; to allow writes all the same: {OpenMove.Keeping(move.Indices)}");
+        session.Warn($"the snapshot was taken during an unfinished MoveIn, so these indices were restored read-only: {move}; "
+            + $"a later snapshot may hold more data; to allow writes anyway: {OpenMove.Keeping(move.Indices)}");
     }
 
     private static string? Joined(string[] names) => names.Length == 0 ? null : string.Join('+', names);
@@ -269,9 +276,9 @@ internal sealed record RestoreDataCommand(
         if (wrong.Count == 0) return;
 
         throw new StageException(
-            $"These were restored, but differ from the checksums in {record.Snapshot}: "
+            $"These indices were restored, but differ from the checksums in snapshot {record.Snapshot}: "
                 + $"{RestoreSelection.Listed(wrong)}.",
             "unless a client has written to them already, do not rely on this snapshot: "
-                + "restore another one under new names");
+                + "restore the indices from another snapshot under new names");
     }
 }

@@ -10,13 +10,16 @@ using Quorum.Snapshots.Restore;
 
 namespace Quorum.Restore;
 
-/// <summary>Restores from each repository's newest whole snapshot under another name, compares the result, and removes it.</summary>
-/// <param name="DrillIndex">An index or a data stream. Null chooses one of each.</param>
+/// <summary>
+/// Tests each repository's newest complete snapshot: restores an index under a temporary name, compares it with the original, and deletes
+/// it.
+/// </summary>
+/// <param name="DrillIndex">An index or a data stream. If null, the drill chooses one index and one data stream.</param>
 internal sealed record RestoreDrillCommand(string? DrillIndex) : Command
 {
     public override Effect Effect => Effect.ChangesCluster;
 
-    /// <summary>A drill that fails removes its index too.</summary>
+    /// <summary>Returns false, because even a failed drill deletes its temporary index.</summary>
     public override Task<bool> LeavesWorkAsync(CommandRun run, Exception failure) => Task.FromResult(false);
 
     public override async Task<StageOutcome> RunAsync(CommandRun run)
@@ -40,7 +43,7 @@ internal sealed record RestoreDrillCommand(string? DrillIndex) : Command
     {
         var repository = await deployed.EnsureAsync(run.Progress, run.Cancellation);
 
-        // A deployment may not read what users wrote, so the drill has a user of its own.
+        // The drill has its own Elasticsearch user, because the deployment user is not allowed to read application data.
         var client = await cluster.ClientAsync(ClusterUse.Drill, run.Cancellation);
         var (goal, clock) = (deployed.Goal, run.Context.Clock);
         var comparison = new RestoreComparison(client, new(client, goal, clock), goal, clock);
@@ -61,13 +64,13 @@ internal sealed record RestoreDrillCommand(string? DrillIndex) : Command
         foreach (var busy in results.Where(result => !result.IsCompared))
         {
             var other = Advice.To("RestoreDrill").With("--drill-index", "NAME");
-            outcome = outcome.Warn($"{busy.Index} could not be compared; name an index at rest: {other}");
+            outcome = outcome.Warn($"{busy.Index} could not be compared; choose an index that is not being written to: {other}");
         }
 
         var changed = results.Find(result => result.DiffersFrom is not null);
         if (changed is null) return outcome;
         return outcome.With(
-            "Compared", $"with a snapshot taken for it: the index was written to since {changed.DiffersFrom}");
+            "Compared", $"with a new snapshot taken for the drill, because the index was written to since {changed.DiffersFrom}");
     }
 
     private static string Describe(RestoreComparison.Result result)
@@ -75,7 +78,7 @@ internal sealed record RestoreDrillCommand(string? DrillIndex) : Command
         var what = result.Stream is null ? result.Index : $"{result.Index} of the data stream {result.Stream}";
         var seconds = result.Took.TotalSeconds.ToString("0.0", CultureInfo.InvariantCulture);
         var found = $"{result.Digest.Count} documents, {result.Proof}";
-        return $"{what} came back from {result.Snapshot} in {seconds} s: {found}";
+        return $"{what} was restored from snapshot {result.Snapshot} in {seconds} s: {found}";
     }
 
     public override Task<StageOutcome> PreviewAsync(CommandRun run) => Task.FromResult(Preview(run.Settings));

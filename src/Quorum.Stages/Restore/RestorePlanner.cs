@@ -15,13 +15,13 @@ internal sealed class RestorePlanner(RestoreSession session)
 
     private CancellationToken Cancellation => session.Run.Cancellation;
 
-    /// <param name="request">The part of the session's request that is not mended in place.</param>
+    /// <param name="request">The part of the session's request that is not repaired in place.</param>
     /// <exception cref="StageException">The restore is refused, and nothing was changed.</exception>
     public async Task<RestorePlans> PlanAsync(RestoreRequest request, RestoreSite site)
     {
         if (Record is not null && !await RecordHoldsAsync(request, site)) session.DropRecord();
 
-        // The record is written after the deletion, so a run that finds it deletes nothing that has come since.
+        // The record is written after the replaced indices are deleted. A resumed run therefore skips the deletion and keeps newer data.
         var replaced = ReplacedData.None;
         if (request.Replaces && Record is null)
             (replaced, site) = await ReplacedData.ReadAsync(session.Client, request, site, Cancellation);
@@ -36,8 +36,8 @@ internal sealed class RestorePlanner(RestoreSession session)
     }
 
     /// <summary>
-    /// Elasticsearch finishes a restore whose runner has ended, so a record can outlive its work by months. What is
-    /// missing or lost after that is a new loss, and must come from the newest snapshot.
+    /// Returns whether the record of an interrupted restore still applies. The record may be months out of date, because Elasticsearch
+    /// finishes a restore even after Quorum exits. Data lost since then must be restored from the newest snapshot.
     /// </summary>
     private async Task<bool> RecordHoldsAsync(RestoreRequest request, RestoreSite site)
     {
@@ -55,7 +55,7 @@ internal sealed class RestorePlanner(RestoreSession session)
         return (await PlansOfAsync(choice, site)).TrueForAll(plan => plan.Pending.Count == 0);
     }
 
-    /// <summary>An interrupted run chooses among the same snapshots as before.</summary>
+    /// <summary>Chooses the snapshots to restore. A resumed run considers only the snapshots that the interrupted run could see.</summary>
     private async Task<(SnapshotChoice Choice, List<SnapshotContent> Among)> ChooseAsync(RestoreRequest request, RestoreSite site)
     {
         var asked = Record is { SnapshotsUntil: null } ? request with { Snapshot = Record.Snapshot } : request;
@@ -79,7 +79,7 @@ internal sealed class RestorePlanner(RestoreSession session)
         return plans;
     }
 
-    /// <summary>Refuses a state that would stop the nodes, or lock Quorum out.</summary>
+    /// <summary>Refuses to restore a cluster state that would stop the nodes or lock Quorum out.</summary>
     private async Task RequireSafeStateAsync(RestorePlan plan)
     {
         if (plan.Features.Contains(RestoreRequest.GlobalState))

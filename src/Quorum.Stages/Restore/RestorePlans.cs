@@ -11,7 +11,7 @@ namespace Quorum.Restore;
 internal sealed record RestorePlans(
     IReadOnlyList<RestorePlan> All, SnapshotChoice Choice, StateOutlook State, long SnapshotsUntil)
 {
-    /// <summary>The plan that has the features.</summary>
+    /// <summary>The first plan, which is the one that restores the feature states.</summary>
     public RestorePlan First => All[0];
 
     public ReplacedData Replaced { get; init; } = ReplacedData.None;
@@ -29,22 +29,24 @@ internal sealed record RestorePlans(
 
     public override string ToString() => string.Join("; ", All);
 
-    /// <exception cref="StageException">The restore cannot be taken back, and was not confirmed.</exception>
+    /// <exception cref="StageException">The restore cannot be undone, and was not confirmed.</exception>
     public void RequireConfirmed(string? confirm, Consent consent)
     {
         if (!Replaced.IsEmpty && !consent.ConfirmsThisRun(confirm))
             throw new StageException(
-                $"Nothing was changed: {RestoreSelection.Listed(Replaced.Names)} would be deleted first.",
-                $"if nothing that they hold here is needed, and their writers are stopped: {consent.Confirming}");
+                $"Nothing was changed: the restore needs confirmation, because {RestoreSelection.Listed(Replaced.Names)} "
+                    + "would be deleted first.",
+                $"if you do not need the current data in these indices, and their writers are stopped: {consent.Confirming}");
 
         if (!State.NeedsConfirm || consent.Confirms(confirm)) return;
 
         throw new StageException(
-            $"Nothing was changed: replacing {Words.List(First.Features)} cannot be taken back while the cluster is red.",
-            $"if what the plan calls gone may go: {consent.Confirming}");
+            $"Nothing was changed: replacing {Words.List(First.Features)} could not be undone, "
+                + "because a red cluster's current state cannot be saved first.",
+            $"if you accept losing what the plan lists as \"gone\": {consent.Confirming}");
     }
 
-    /// <summary>Whoever rebuilds a cluster should know first what they have to make again.</summary>
+    /// <summary>Lists what the restore cannot bring back, so that users who rebuild a cluster know what they must recreate.</summary>
     private IEnumerable<string> Losses()
     {
         var began = Durations.Day(First.Snapshot.Started);
@@ -52,19 +54,21 @@ internal sealed record RestorePlans(
             yield return $"The last snapshot that ended before {Durations.Day(time)} may lack what was written after {began}.";
         if (First.Request is not { IsWholeCluster: true, From: not null }) yield break;
 
-        yield return $"This does not come back: what was written after {began}; passwords, API keys, and users that cluster/ lacks;";
+        yield return $"Not restored: data written after {began}; passwords, API keys, and users that are not declared in cluster/;";
         yield return "the CA and the address; secure settings; Kibana's encryption keys; the nodes' logs and metrics.";
     }
 
-    /// <summary>Fails a restore that has brought back everything else.</summary>
+    /// <summary>
+    /// Throws if a requested index was not complete in any snapshot. It is called after everything else has been restored.
+    /// </summary>
     public void RequireAllSaved(string repository)
     {
         if (Choice.Unsaved is []) return;
 
         var unsaved = RestoreSelection.Listed(Choice.Unsaved);
         throw new StageException(
-            $"Restored {this}. But {unsaved} did not come back: no snapshot that was asked for holds it whole.",
-            $"check the name, or write it again from its source; {Advice.To("Curl", $"/_snapshot/{repository}/_all")} "
-                + "lists what each snapshot holds");
+            $"Restored {this}. But {unsaved} could not be restored: none of the selected snapshots has a complete copy.",
+            $"check the name, or index the data again from its source; "
+                + $"to list each snapshot's contents, run {Advice.To("Curl", $"/_snapshot/{repository}/_all")}");
     }
 }

@@ -23,7 +23,7 @@ internal sealed class RestoreSession
     private bool _mustCloseSource;
     private SnapshotCatalogue? _catalogue;
 
-    /// <summary>The records of all unfinished restores, as SSM has them.</summary>
+    /// <summary>The records of all unfinished restores, as stored in SSM.</summary>
     private RestoreRecord? _stored;
 
     private RestoreSession(
@@ -57,7 +57,7 @@ internal sealed class RestoreSession
     /// <summary>The record of an interrupted run of the same request, or null.</summary>
     public RestoreRecord? Record { get; private set; }
 
-    /// <summary>An earlier run of the same request may have done a part of it, or all of it.</summary>
+    /// <summary>True if an earlier run of the same request may already have done some or all of the restore.</summary>
     public bool Resumes { get; private set; }
 
     public List<KeyValuePair<string, string>> Warnings { get; } = [];
@@ -86,7 +86,7 @@ internal sealed class RestoreSession
         var uuid = await cluster.Site.Store.ReadBootstrappedAsync(run.Cancellation);
         if (uuid is null)
             throw new StageException(
-                $"{cluster.Infra.ClusterName} is not deployed: a restore needs a cluster.", Advice.Deploy);
+                $"{cluster.Infra.ClusterName} is not deployed: a restore needs a running cluster.", Advice.Deploy);
 
         var login = await cluster.LoginAsync(ClusterUse.Admin, run.Cancellation);
         var nodes = await cluster.NodesAsync(run.Cancellation);
@@ -108,7 +108,7 @@ internal sealed class RestoreSession
         return session;
     }
 
-    /// <summary>Returns true while the request has a record.</summary>
+    /// <summary>Returns whether an unfinished restore is recorded for the request.</summary>
     public static async Task<bool> IsOpenAsync(CommandRun run, RestoreRequest request)
     {
         var cluster = await run.ClusterAsync();
@@ -118,7 +118,7 @@ internal sealed class RestoreSession
     }
 
     /// <summary>
-    /// An interrupted run may have restored the users, and with them another password of the superuser.
+    /// Regains access as the superuser, because an interrupted run may have restored a different password from the snapshot.
     /// </summary>
     public async Task RegainLoginAsync()
     {
@@ -126,7 +126,8 @@ internal sealed class RestoreSession
         if (!await Logins.IsIndexAwayAsync(Cancellation)) await Logins.RegainAsync(Cancellation);
     }
 
-    /// <param name="changes">A real restore also removes a registration that an interrupted run has left.</param>
+    /// <param name="changes">True unless this is a dry run. The repository is then unregistered at the end, even if an interrupted run
+    /// registered it.</param>
     public async Task OpenSourceAsync(bool changes)
     {
         if (Source is null) return;
@@ -135,7 +136,7 @@ internal sealed class RestoreSession
         _mustCloseSource = hasRegistered || changes;
     }
 
-    /// <summary>The snapshots of <see cref="Repository"/>. They are listed once.</summary>
+    /// <summary>Returns the snapshots in <see cref="Repository"/>. The list is read once and cached.</summary>
     public async Task<SnapshotCatalogue> CatalogueAsync()
     {
         if (_catalogue is not null) return _catalogue;
@@ -149,7 +150,7 @@ internal sealed class RestoreSession
         if (_mustCloseSource) await Source!.CloseAsync(Client);
     }
 
-    /// <summary>Makes this run begin anew, because its record has outlived its work.</summary>
+    /// <summary>Ignores the outdated record of an earlier restore, so that this run starts from the beginning.</summary>
     public void DropRecord() => Record = null;
 
     /// <summary>Saves the state that the restore replaces, and writes the record.</summary>
@@ -186,7 +187,8 @@ internal sealed class RestoreSession
     }
 
     /// <summary>
-    /// Moves an earlier release's refills to the record of the mendings, before anything else is written.
+    /// Migrates the unfinished shard refills that an earlier release stored in the restore record to the repair record. Call this before
+    /// writing anything else.
     /// </summary>
     public async Task AdoptRefillsAsync(MendStore mendings)
     {
@@ -208,7 +210,7 @@ internal sealed class RestoreSession
     private static async Task<RestoreRecord?> ReadRecordsAsync(CommandRun run) =>
         RestoreRecord.Parse(await run.Context.Records.ReadAsync(RecordName.Restore, run.Cancellation));
 
-    /// <returns>The name of the snapshot that has it, or null when none could be taken.</returns>
+    /// <returns>The name of the snapshot with the replaced state, or null when no snapshot could be taken.</returns>
     private async Task<string?> SaveReplacedStateAsync()
     {
         var health = await Client.HealthAsync(Cancellation);

@@ -10,9 +10,9 @@ using Quorum.Snapshots.Restore;
 
 namespace Quorum.Restore;
 
-/// <summary>What replacing the cluster's state will cost.</summary>
-/// <param name="Lines">For the plan.</param>
-/// <param name="NeedsConfirm">No snapshot can keep what is replaced.</param>
+/// <summary>Describes what is lost when a restore replaces the cluster state.</summary>
+/// <param name="Lines">The lines to print in the plan.</param>
+/// <param name="NeedsConfirm">True when the current state cannot be saved in a snapshot first.</param>
 internal sealed record StateOutlook(IReadOnlyList<string> Lines, bool NeedsConfirm);
 
 /// <summary>Restores the global state and the feature states, and keeps Quorum's logins working afterwards.</summary>
@@ -24,31 +24,31 @@ internal sealed class StateRestore(RestoreSession session)
 
     private CancellationToken Cancellation => session.Run.Cancellation;
 
-    /// <summary>Checks what could fail after the state is replaced, and says what will be gone.</summary>
-    /// <exception cref="StageException">The restore could not be finished, and nothing was changed.</exception>
+    /// <summary>Checks in advance that the restore can finish after the state is replaced, and describes what will be lost.</summary>
+    /// <exception cref="StageException">The restore would not be able to finish. Nothing was changed.</exception>
     public async Task<StateOutlook> LookAsync(RestorePlan plan)
     {
         var lines = new List<string>();
         if (plan.Site.Placeholders.Count > 0)
-            lines.Add($"  delete  the empty {RestoreSelection.Listed(plan.Site.Placeholders)}, for the snapshot's");
+            lines.Add($"  delete  the empty {RestoreSelection.Listed(plan.Site.Placeholders)}, to be replaced from the snapshot");
         if (plan.Features.Count == 0 || session.Record is { HasState: true }) return new(lines, NeedsConfirm: false);
 
         await RequireFinishableAsync(plan);
 
         var isRed = (await session.Client.HealthAsync(Cancellation)).Status == HealthStatus.Red;
         var isKept = session.Record is null ? !isRed : session.Record.Undo is not null;
-        var changes = $"what was made or changed in {Words.List(plan.Features)} since the snapshot";
+        var changes = $"all changes to {Words.List(plan.Features)} since the snapshot";
         lines.Add(isKept
-            ? $"  gone    {changes}; the snapshot quorum-{RestoreSelection.Undo}-… keeps it"
-            : $"  gone    for good: {changes}, because no snapshot of a red cluster can keep it");
+            ? $"  gone    {changes}; they are saved first in snapshot quorum-{RestoreSelection.Undo}-…"
+            : $"  gone    permanently: {changes}; they cannot be saved first, because the cluster is red");
 
         if (!plan.Request.IsWholeCluster && plan.Features.Intersect([RestoreRequest.GlobalState, RestoreRequest.Security]).Any())
-            lines.Add("  first   stop each shipper whose pipeline or rights are younger than that: it would drop its lines");
+            lines.Add("  first   stop each shipper whose pipeline or permissions are newer than the snapshot, or it will drop log lines");
         if (LacksKibanasKeys(plan)) lines.Add($"  note    {KibanasKeys}");
         return new(lines, NeedsConfirm: !isKept && session.Record is null);
     }
 
-    /// <summary>Does the work, and lets Kibana start again if the work fails or is interrupted.</summary>
+    /// <summary>Runs the restore, and restarts Kibana if the restore fails or is interrupted.</summary>
     public async Task<T> WithKibanaBackAsync<T>(RestorePlan plan, Func<Task<T>> work)
     {
         try
@@ -62,7 +62,7 @@ internal sealed class StateRestore(RestoreSession session)
         }
     }
 
-    /// <returns>The record, which says afterwards that the state is restored.</returns>
+    /// <returns>The updated record, which notes that the state is restored.</returns>
     public async Task<RestoreRecord> RunAsync(RestorePlan plan, RestoreRecord record)
     {
         // Kibana must not write while its indices are replaced.
@@ -85,9 +85,9 @@ internal sealed class StateRestore(RestoreSession session)
     }
 
     private string KibanasKeys =>
-        "Kibana can read the restored connectors, rules and reports only with the other cluster's keys. "
-        + $"Copy its parameters {KibanaComponent.Name}/*-key to {session.Cluster.Infra.ParameterPath}/ first. "
-        + "If they are lost, enter the connectors' secrets again, and switch each rule off and on";
+        "Kibana can read the restored connectors, rules and reports only with the other cluster's encryption keys. "
+        + $"Copy that cluster's SSM parameters {KibanaComponent.Name}/*-key to {session.Cluster.Infra.ParameterPath}/ first. "
+        + "If the keys are lost, enter the connectors' secrets again, and switch each rule off and on";
 
     private bool LacksKibanasKeys(RestorePlan plan) =>
         !session.IsFromOwnRepository && plan.Features.Contains(KibanaFeature);
@@ -103,7 +103,7 @@ internal sealed class StateRestore(RestoreSession session)
         }
         catch (Exception e) when (e is StageException or TransientPortException or RefusedPortException)
         {
-            // The failure of the restore is the one to tell, and the same command starts Kibana at its end.
+            // Do not throw, because that would hide the restore's own failure. Running the restore again also starts Kibana.
             session.Run.Output.Say($"Kibana stays stopped until the restore is finished: {e.Message}");
         }
     }
@@ -115,19 +115,19 @@ internal sealed class StateRestore(RestoreSession session)
         if (needsShards && settings.Given(Allocation) == "none")
             throw new StageException(
                 $"Nothing was changed: {Allocation} is none, so no restored shard would start.",
-                $"{Advice.Status} shows how to clear the setting; then {Advice.Again}");
+                $"clear the setting as shown by {Advice.Status}; then run {Advice.Again}");
 
         var losesKibanasToken = !session.IsFromOwnRepository && plan.Features.Contains(RestoreRequest.Security);
         if (losesKibanasToken && session.Cluster.Kibana is not null && session.Client.ByCommands)
             throw new StageException(
-                "Nothing was changed: Kibana would need a new service token, "
-                    + "and RunCommand would keep it in its history.",
-                $"install session-manager-plugin, then {Advice.Again}");
+                "Nothing was changed: Kibana would need a new service token. "
+                    + "Creating it requires a tunnel, because RunCommand would keep the token in its history.",
+                $"install session-manager-plugin, then run {Advice.Again}");
     }
 
     /// <summary>
-    /// The global state comes alone and first. Its allocation settings could keep shards from starting, so ours are put
-    /// back. Data streams need its templates.
+    /// Restores the global state before any index, because data streams need its templates. This cluster's allocation settings are then
+    /// reapplied, because the restored settings could prevent shards from starting.
     /// </summary>
     private async Task RestoreGlobalStateAsync(RestoreRecord record)
     {
@@ -144,7 +144,9 @@ internal sealed class StateRestore(RestoreSession session)
         await PutBackBackupAsync();
     }
 
-    /// <summary>A bucket that cannot be reached must not keep the data from coming back.</summary>
+    /// <summary>
+    /// Sets up the backup repository again. An unreachable bucket only causes a warning, so that it cannot block the restore.
+    /// </summary>
     private async Task PutBackBackupAsync()
     {
         var goal = RepositoryGoal.ForBackup(session.Run.Settings, session.Cluster.Infra, session.ClusterUuid);
@@ -156,7 +158,9 @@ internal sealed class StateRestore(RestoreSession session)
         }
         catch (StageException unusable)
         {
-            session.Warn($"{unusable.Message} Its policies may be the snapshot's, until {Advice.Snapshot} sets them again");
+            session.Warn(
+                $"{unusable.Message} The restore may have replaced this repository's snapshot policies; "
+                    + $"to set them again, run {Advice.Snapshot}");
         }
     }
 
@@ -181,7 +185,7 @@ internal sealed class StateRestore(RestoreSession session)
 
     private async Task PutBackLoginsAsync(RestoredLogins logins, RestorePlan plan, RestoreRecord record)
     {
-        // A cluster that was formed anew finds the snapshots of the former one in its own repository.
+        // Check the snapshot's time too, because the repository of a recreated cluster still has the previous cluster's snapshots.
         var formed = await session.Cluster.Site.Store.BootstrappedAtAsync(Cancellation);
         var isOfThisCluster = session.IsFromOwnRepository && formed <= plan.Snapshot.Started;
 

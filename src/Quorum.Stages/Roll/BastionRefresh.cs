@@ -7,8 +7,8 @@ using Quorum.Running;
 namespace Quorum.Roll;
 
 /// <summary>
-/// Replaces the bastion's instance. It holds no data, so it is simply ended, and its group starts the next. Slots
-/// stand in for it meanwhile.
+/// Replaces the bastion's instance. The bastion holds no data, so the instance is simply terminated and its Auto Scaling group starts a new
+/// one. In the meantime, Quorum connects through the slots' instances.
 /// </summary>
 internal sealed class BastionRefresh(CommandRun run, ProvisionedCluster cluster)
 {
@@ -16,13 +16,13 @@ internal sealed class BastionRefresh(CommandRun run, ProvisionedCluster cluster)
 
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(5);
 
-    /// <returns>The bastion's instance if it is outdated or has a scheduled event, and else null.</returns>
+    /// <returns>The bastion's instance id if the instance is outdated or has a scheduled event; otherwise null.</returns>
     public async Task<string?> FindAsync(IEnumerable<ScheduledEvent> events) =>
         events.FirstOrDefault(scheduled => scheduled.Slot is null)?.InstanceId
         ?? await AwsFailures.Explain(
             "The bastion's instance could not be read", Rights, () => cluster.Site.Instances.OldBastionAsync(run.Cancellation));
 
-    /// <exception cref="StageException">No new bastion answers in time.</exception>
+    /// <exception cref="StageException">No new bastion comes online in time.</exception>
     public async Task ReplaceAsync(string instance)
     {
         run.Progress.Report(new("bastion", $"replacing {instance}"));
@@ -35,11 +35,12 @@ internal sealed class BastionRefresh(CommandRun run, ProvisionedCluster cluster)
         if (hasCome) return;
 
         throw new StageException(
-            $"The bastion {instance} was ended, and no new one answers to Systems Manager. Slots stand in for it.",
-            $"see the activity of its Auto Scaling group; if the AMI is the cause, pin the former one, {Advice.ProvisionInfra}, "
-                + $"then {Advice.RefreshInstances}");
+            $"The bastion {instance} was terminated, but no new bastion is online in Systems Manager. "
+                + "For now, Quorum connects through the slots' instances.",
+            $"check the activity of the bastion's Auto Scaling group; if the AMI is the cause, pin the previous AMI, "
+                + $"run {Advice.ProvisionInfra}, then run {Advice.RefreshInstances}");
 
-        // EC2 may list the ended instance as running for a moment.
+        // EC2 may still list the terminated instance as running for a moment.
         async Task<bool> AnotherAnswersAsync()
         {
             var ways = await cluster.Connections.Bastion.ReadAsync(run.Cancellation);

@@ -11,7 +11,7 @@ using Quorum.Status;
 namespace Quorum.Roll;
 
 /// <summary>
-/// Keeps slots that are no longer declared in the stack while the cluster needs them, and removes them afterwards.
+/// Handles slots that were removed from the configuration: keeps them in the stack while the cluster needs them, then deletes them.
 /// </summary>
 internal sealed class LeavingSlots(StageContext context)
 {
@@ -20,11 +20,11 @@ internal sealed class LeavingSlots(StageContext context)
     public static List<string> Names(InfraOutputs infra) =>
         [.. infra.Slots.Where(slot => slot.Leaving).Select(slot => slot.Name)];
 
-    /// <summary>True while a slot leaves the cluster, or only leaves the seed hosts or the load balancer.</summary>
+    /// <summary>Returns true while any slot is being removed from the cluster, the seed hosts or the load balancer.</summary>
     public static bool AreIn(InfraOutputs infra) => infra.Unsettled || infra.Slots.Any(slot => slot.Leaving);
 
-    /// <summary>Returns the settings that ProvisionInfra applies, after it has checked the declared shape.</summary>
-    /// <exception cref="StageException">The cluster cannot take the declared shape.</exception>
+    /// <summary>Checks the declared slots and roles, and returns the settings for ProvisionInfra to apply.</summary>
+    /// <exception cref="StageException">The cluster cannot change to the declared slots and roles.</exception>
     public async Task<QuorumSettings> CheckAndKeepAsync(InfraOutputs? present, CancellationToken cancellation)
     {
         var kept = await KeepAsync(present, cancellation);
@@ -37,8 +37,8 @@ internal sealed class LeavingSlots(StageContext context)
     }
 
     /// <summary>
-    /// Returns the settings that ProvisionInfra applies, without checking the shape. The undeclared slots of a
-    /// cluster that was never started are removed at once.
+    /// Returns the settings for ProvisionInfra to apply, without checking the declared slots and roles. If the cluster was never started,
+    /// undeclared slots are removed immediately.
     /// </summary>
     public async Task<QuorumSettings> KeepAsync(InfraOutputs? present, CancellationToken cancellation)
     {
@@ -54,7 +54,7 @@ internal sealed class LeavingSlots(StageContext context)
         return await SettingsAsync(present, released, cancellation);
     }
 
-    /// <summary>Returns the settings without asking AWS, for a dry run while the embedded AWS is down.</summary>
+    /// <summary>Returns the settings without querying AWS, for a dry run while the embedded AWS is down.</summary>
     public Task<QuorumSettings> KeepUnaskedAsync(InfraOutputs? present, CancellationToken _)
     {
         if (present is null) return Task.FromResult(context.Settings);
@@ -63,9 +63,7 @@ internal sealed class LeavingSlots(StageContext context)
         return Task.FromResult(context.Settings with { Infra = infra });
     }
 
-    /// <summary>
-    /// Applies <c>infra/</c> once more, after the reshaping has emptied and stopped all leaving slots.
-    /// </summary>
+    /// <summary>Applies <c>infra/</c> again to delete the removed slots, after they have been drained and stopped.</summary>
     public async Task<ProvisionedCluster> RemoveAsync(
         ProvisionedCluster cluster, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
@@ -82,19 +80,19 @@ internal sealed class LeavingSlots(StageContext context)
         var result = await update.RunAsync(new SlotGuard(context), ReleaseAsync, cancellation);
         return new ProvisionedCluster(context, result.Outputs);
 
-        // Another run may have come in between, if this one stood still until its lock expired.
+        // Check the slots again: if this run stalled until its lock expired, another run may have changed them.
         async Task<QuorumSettings> ReleaseAsync(InfraOutputs? present, CancellationToken stop)
         {
             if (present is null || !HaveSameSlots(present, cluster.Infra) || await AnyRunsAsync(emptied, stop))
                 throw new StageException(
                     "No instance was removed: another deployment has changed the slots meanwhile.",
-                    $"{Advice.Plan} shows what is left");
+                    $"to see the remaining changes, run {Advice.Plan}");
 
             return await SettingsAsync(present, Named with { Slots = emptied, Settled = true }, stop);
         }
     }
 
-    /// <returns>No step when the stack keeps no volume of a removed slot.</returns>
+    /// <returns>An empty remedy if the stack has no volumes of removed slots.</returns>
     public static Remedy HowToDeleteVolumes(InfraOutputs infra)
     {
         if (infra.KeptVolumes.Count == 0) return Remedy.None;
@@ -105,8 +103,8 @@ internal sealed class LeavingSlots(StageContext context)
     }
 
     /// <summary>
-    /// True when the settings newly remove a slot or change its roles. A change that an earlier run accepted is
-    /// left to RollService, which may have to bring the cluster back before it can check it again.
+    /// Returns true if the settings remove a slot or change its roles for the first time. A change that an earlier run accepted is
+    /// rechecked by RollService instead, which may have to restart the cluster first.
     /// </summary>
     private bool TakesSomething(InfraOutputs present)
     {
@@ -121,7 +119,8 @@ internal sealed class LeavingSlots(StageContext context)
         var settings = context.Settings;
         var infra = await SlotKeeping.KeepAsync(settings.Infra, present, context.Aws.Ec2, released, cancellation);
 
-        // After a failed update, a slot that the outputs do not list may have its group. Without a node, that can go.
+        // After a failed update, a slot that is missing from the outputs may still have an Auto Scaling group. That group may be deleted if
+        // the slot runs no node.
         var idle = present.KeptVolumes.Select(slot => slot.Name).ToList();
         if (idle.Count > 0 && await AnyRunsAsync(idle, cancellation)) idle = [];
 

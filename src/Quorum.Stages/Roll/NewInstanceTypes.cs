@@ -8,12 +8,16 @@ using Quorum.Rollout;
 
 namespace Quorum.Roll;
 
-/// <summary>Moves slots to their declared instance type. One restart brings the instance and a task that fits it.</summary>
+/// <summary>
+/// Moves slots to their declared instance type. A slot gets its new instance and a task sized for it in a single restart.
+/// </summary>
 internal sealed class NewInstanceTypes(StageContext context, ProvisionedCluster cluster)
 {
     private const string Unread = "The slots' instances could not be read", Rights = "ecs:Describe*, ecs:List*, ec2:Describe*";
 
-    /// <summary>A slot that runs on one of its fallback types stays there.</summary>
+    /// <summary>
+    /// Returns the slots that need a different instance type. A slot that runs on one of its fallback types is not moved.
+    /// </summary>
     public async Task<IReadOnlyList<SlotSpec>> FindAsync(CancellationToken cancellation)
     {
         var declared = context.Settings.Infra;
@@ -23,7 +27,9 @@ internal sealed class NewInstanceTypes(StageContext context, ProvisionedCluster 
         IEnumerable<string> FitFor(SlotSpec slot) => declared.FallbacksOf(slot.InstanceType).Append(slot.InstanceType);
     }
 
-    /// <summary>Leaves out the slots whose next instance has another type. Their present task may not fit it.</summary>
+    /// <summary>
+    /// Filters out the slots whose instance type is about to change, because their current task may not fit the new type.
+    /// </summary>
     public async Task<List<SpotSlot>> KeepingTheirTypeAsync(List<SpotSlot> slots, CancellationToken cancellation)
     {
         if (slots.Count == 0) return slots;
@@ -39,8 +45,9 @@ internal sealed class NewInstanceTypes(StageContext context, ProvisionedCluster 
         select $"move {string.Join(", ", same)} to {same.Key} instances, with their volumes";
 
     /// <summary>
-    /// Says whether the move is the whole deployment. Otherwise it comes last, so that a new image that fails can still be rolled back.
-    /// A slot that is down cannot wait for that, because it may lack the memory of its next instance.
+    /// Returns whether the deployment can run as a single roll to the new instance types. If there are other changes, the instances are
+    /// normally replaced last, so that a failing image can still be rolled back. The exception is a slot that is down, because it may need
+    /// the new instance's memory to start.
     /// </summary>
     public async Task<bool> AreAllAsync(IReadOnlyList<SlotSpec> slots, PushedImage image, CancellationToken cancellation)
     {

@@ -6,22 +6,27 @@ using Quorum.Running;
 
 namespace Quorum.Roll;
 
-/// <summary>Makes Quorum's own users and roles: before the roll where the cluster answers, and else after it.</summary>
+/// <summary>
+/// Creates Quorum's own users and roles. This happens before the roll if the cluster responds, and otherwise after the roll.
+/// </summary>
 internal sealed class OwnUsers(ProvisionedCluster cluster, IProgress<StageProgress> progress)
 {
     private const string Fact = "Users";
 
-    /// <summary>What was changed of roles and users. It is null until they could be checked.</summary>
+    /// <summary>A description of the changes to roles and users. It is null until they have been checked.</summary>
     private string? _result;
 
-    /// <summary>A new release may need new permissions for its roll. A cluster that does not answer may need the roll first.</summary>
+    /// <summary>
+    /// Updates the users before the roll, because a new Quorum release may need new permissions. This is skipped if the cluster does not
+    /// respond, because the roll may be what fixes the cluster.
+    /// </summary>
     public async Task TryBeforeTheRollAsync(CancellationToken cancellation)
     {
-        if (await cluster.WhyAwayAsync(cancellation) is { } why) progress.Report(new("cluster", $"does not answer: {why}"));
+        if (await cluster.WhyAwayAsync(cancellation) is { } why) progress.Report(new("cluster", $"does not respond: {why}"));
         else await TryAsync(cancellation);
     }
 
-    /// <summary>Checks the users unless that is done. It puts them off while the cluster does not answer.</summary>
+    /// <summary>Checks the users if they have not been checked yet. The check is postponed if the cluster does not respond.</summary>
     public async Task TryAsync(CancellationToken cancellation)
     {
         if (_result is not null || !await cluster.HasFormedAsync(cancellation)) return;
@@ -30,17 +35,17 @@ internal sealed class OwnUsers(ProvisionedCluster cluster, IProgress<StageProgre
             var changed = await EnsureAsync(cancellation);
             if (changed is null) return;
 
-            _result = changed.Count == 0 ? "as they should be" : Made(changed);
+            _result = changed.Count == 0 ? "up to date" : Made(changed);
             progress.Report(new("users", _result));
         }
         catch (ElasticsearchException away) when (away.IsTemporary)
         {
-            // The roll decides what to do with a cluster that does not answer.
-            progress.Report(new("users", "later", Detail: away.Message));
+            // The roll decides what to do with a cluster that does not respond.
+            progress.Report(new("users", "postponed", Detail: away.Message));
         }
     }
 
-    /// <summary>Gives the users their last turn, in which a failure counts.</summary>
+    /// <summary>Makes the final attempt to update the users. Unlike earlier attempts, it fails if the cluster does not respond.</summary>
     /// <returns>The outcome, with what was changed.</returns>
     /// <exception cref="UndoneException">The users could not be checked.</exception>
     public async Task<StageOutcome> RequireAsync(StageOutcome outcome, CancellationToken cancellation)
@@ -52,7 +57,7 @@ internal sealed class OwnUsers(ProvisionedCluster cluster, IProgress<StageProgre
         return changed is { Count: > 0 } ? outcome.With(Fact, Made(changed)) : outcome;
     }
 
-    private static string Made(IReadOnlyList<string> changed) => $"made {Words.List(changed)}";
+    private static string Made(IReadOnlyList<string> changed) => $"set up {Words.List(changed)}";
 
     /// <returns>What was changed, or null for a cluster without security.</returns>
     private async Task<IReadOnlyList<string>?> EnsureAsync(CancellationToken cancellation)

@@ -16,20 +16,20 @@ using Quorum.Status;
 namespace Quorum.Roll;
 
 /// <summary>
-/// Brings the slots to a goal while writers and readers work on the cluster. Whatever was acknowledged to them must be
-/// there afterwards. A second run changes nothing, and a run after a killed one continues it.
+/// Rolls the slots to a goal while test clients write and read, then verifies that no acknowledged write was lost. Running it again resumes
+/// an interrupted roll, and otherwise changes nothing.
 /// </summary>
 internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluster)
 {
     private readonly RollProof _proof = new(context, cluster);
 
-    /// <summary>A later <c>Rollback</c> takes back what this roll changes.</summary>
+    /// <summary>True if the roll is part of a deployment, so that a later <c>Rollback</c> reverts its changes.</summary>
     public bool IsOfADeployment { get; init; }
 
-    /// <param name="stage">The name that the outcome gets.</param>
+    /// <param name="stage">The stage name for the outcome.</param>
     /// <exception cref="RollEndedException">The roll was rolled back, halted or superseded.</exception>
     /// <exception cref="StageException">
-    /// The proof does not hold. <see cref="StageException.Evidence"/> has what is known.
+    /// The write proof failed. <see cref="StageException.Evidence"/> contains the results so far.
     /// </exception>
     public async Task<StageRun<RolledCluster>> RunAsync(
         string stage, Goal goal, Policy policy, IProgress<StageProgress> progress, CancellationToken cancellation)
@@ -48,7 +48,7 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
 
     /// <summary>Works like <see cref="RunAsync"/>, but slots may also leave or change their roles.</summary>
     /// <param name="afterwards">
-    /// More rolls under the same proof. Each goal is asked for when the one before is reached.
+    /// Further rolls to run during the same write proof. Each goal is requested after the previous goal is reached.
     /// </param>
     public async Task<StageRun<RolledCluster>> ReshapeAsync(
         string stage,
@@ -71,7 +71,7 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
         };
         return await ProveAsync(stage, shape.Declared, history, DriveAsync, progress, cancellation);
 
-        // An adapter knows slots by their index, and a roll may leave some of them out.
+        // A roll of only some slots needs its own adapters, because an adapter identifies slots by their position in the goal.
         RollWorld WorldFor(Goal goal) => goal.All == shape.Goal.All ? whole : World(connect, history, progress);
 
         async Task DriveAsync()
@@ -90,7 +90,8 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
         }
     }
 
-    /// <exception cref="StageException">The goal gives a slot a new instance that could not start.</exception>
+    /// <exception cref="StageException">A slot needs a new instance, which could not start because the slot has a second
+    /// volume.</exception>
     public Task RequireOneVolumeAsync(Goal goal, CancellationToken cancellation) =>
         new SecondVolumes(context.Aws.Ec2, context.Settings, cancellation).RequireNoneAsync(goal, cluster.Site.Instances);
 
@@ -101,7 +102,7 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
         var owner = context.Lock.Lent;
         var elasticsearch = site.Elasticsearch(connect);
 
-        // The clock seeds the pauses between two looks, so that a run in virtual time can be repeated.
+        // Seed the polling jitter from the clock, so that a run in virtual time is reproducible.
         var jitter = new Random(context.Clock.Now.GetHashCode());
         var ecs = new ExpiryGuard(site.Ecs, cluster.Renewal(progress), context.Clock);
         var store = new PointKeepingStore(site.Store, new(cluster), IsOfADeployment);
@@ -130,7 +131,7 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
         RollReport? report = null;
         try
         {
-            // The roll decides only on what it has just observed.
+            // Suspend the cache, because the roll must base each decision on fresh observations.
             using (context.Facts.Suspend())
             {
                 await cluster.InterruptedReplacement.FinishAsync(cancellation);
@@ -159,7 +160,7 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
                     outcome = await new CutSnapshot(snapshots).ReplaceAsync(outcome, progress, cancellation);
             }
 
-            // Without a master before, the nodes have started at once.
+            // Reload the synonyms if the cluster had no master before the roll, because its nodes then all started at the same time.
             if (_proof.Before?.Master is null or "") outcome = await new SynonymReload(cluster).AddToAsync(outcome, cancellation);
 
             return new(outcome, new(report, _proof.Before, _proof.Result));
@@ -188,7 +189,7 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
         }
         catch (Exception failure) when (failure is not OperationCanceledException)
         {
-            // Nothing may hide why the roll has failed.
+            // Only report this error, so that it does not hide why the roll failed.
             progress.Report(new("snapshots", "not checked for missing shards", Detail: failure.Message));
         }
     }
@@ -202,7 +203,9 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
         if (late is not null) throw end.Stop(late.Text).AsFailure();
     }
 
-    /// <summary>A problem that no other run cures says better than the roll what to do.</summary>
+    /// <summary>
+    /// Builds the error for a halted roll. If Status finds a problem that a retry cannot fix, that problem's advice replaces the roll's.
+    /// </summary>
     private async Task<RollEndedException> HaltAsync(RollReport halted, RollHistory history, CancellationToken cancellation)
     {
         var problem = await cluster.Status.LastingProblemAsync(cancellation);
@@ -210,7 +213,7 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
             ? await new SlotsWithoutInstance(context, cluster.Infra).ExplainAsync(halted, cancellation)
             : halted with { Reason = $"{halted.Reason}. The cause: {problem}", WayOut = $"{problem.Remedy}" };
 
-        // A slot fails on a damaged volume with any revision, so the roll has turned back for nothing.
+        // Blame the slot and not the new revision if the volume is damaged, because the slot would fail with any revision.
         return new(report) { IsHeldBySlot = history.IsHeldBySlot || problem?.Name == SlotLinks.VolumeDamaged };
     }
 }

@@ -13,10 +13,10 @@ using Quorum.Status;
 namespace Quorum.Roll;
 
 /// <summary>
-/// Replaces each instance that is older than its launch template, or for which EC2 has scheduled an event. It has the
-/// order, the rules and the write proof of a roll, and the revisions stay.
+/// Replaces each instance that is older than its launch template, or for which EC2 has scheduled an event. It uses the same order, safety
+/// rules and write proof as any roll, and keeps the task definition revisions.
 /// </summary>
-/// <param name="SlotToRefresh">Replaces these slots' instances, even if nothing is wrong with them, and no other.</param>
+/// <param name="SlotToRefresh">If set, only these slots' instances are replaced, even if they are up to date.</param>
 internal sealed record RefreshInstancesCommand(string? SlotToRefresh = null) : Command
 {
     public override Effect Effect => Effect.ChangesCluster;
@@ -33,7 +33,7 @@ internal sealed record RefreshInstancesCommand(string? SlotToRefresh = null) : C
         var (outcome, rolled) = await roll.RunAsync(Name, chosen.Goal, policies, run.Progress, run.Cancellation);
         run.Results.Keep(rolled);
 
-        // The bastion comes last, because the roll asks the cluster through it.
+        // Replace the bastion last, because the roll connects to the cluster through it.
         if (chosen.Bastion is { } bastion)
         {
             await new BastionRefresh(run, cluster).ReplaceAsync(bastion);
@@ -45,7 +45,7 @@ internal sealed record RefreshInstancesCommand(string? SlotToRefresh = null) : C
         var larger = await cluster.Site.WithSpareMemoryAsync(run.Cancellation);
         if (larger.Count == 0) return outcome;
 
-        Remedy remedy = $"{Advice.Deploy} gives {Words.List(larger)} the memory of the larger instances";
+        Remedy remedy = $"to let {Words.List(larger)} use the memory of the larger instances, run {Advice.Deploy}";
         return outcome with { Next = remedy };
     }
 
@@ -73,7 +73,7 @@ internal sealed record RefreshInstancesCommand(string? SlotToRefresh = null) : C
         var all = await cluster.Site.RefreshGoalAsync(run.Cancellation);
         if (SlotToRefresh is not null) return new(await OnlyTheSlotsAsync(run, cluster, all));
 
-        // A role from before this call must still be able to bring a new AMI out.
+        // An older IAM role may lack permission to read scheduled events. It must still be able to roll out a new AMI.
         (IReadOnlyList<ScheduledEvent> Events, string? WhyUnread) read = await AwsFailures.OrElse(
             unread => ([], unread.Message),
             async () => (await ScheduledEvents.ReadAsync(run.Context.Aws.Ec2, all.ClusterName, run.Cancellation), (string?)null));
@@ -88,7 +88,9 @@ internal sealed record RefreshInstancesCommand(string? SlotToRefresh = null) : C
                 : null;
     }
 
-    /// <summary>The instances are noted in the record, so that a resumed run does not replace their successors too.</summary>
+    /// <summary>
+    /// Returns the goal for the named slots. Their instance ids are recorded, so that a resumed run does not replace the new instances too.
+    /// </summary>
     private async Task<Goal> OnlyTheSlotsAsync(CommandRun run, ProvisionedCluster cluster, Goal all)
     {
         var named = NamedSlots.In(all, nameof(SlotToRefresh), SlotToRefresh!);
@@ -97,7 +99,7 @@ internal sealed record RefreshInstancesCommand(string? SlotToRefresh = null) : C
 
         var unwanted = named.AsEnumerable().Zip(instances).ToDictionary();
         var slots = all.Slots.Select((slot, index) => unwanted.TryGetValue(index, out var instance)
-            ? slot with { Unwanted = new(instance, "was asked for") }
+            ? slot with { Unwanted = new(instance, "was selected for replacement") }
             : slot with { Launch = null });
         return new(all.ClusterName, slots);
     }
@@ -117,7 +119,7 @@ internal sealed record RefreshInstancesCommand(string? SlotToRefresh = null) : C
     }
 
     /// <param name="Bastion">The bastion's instance, when it is to be replaced.</param>
-    /// <param name="WhyEventsAreUnread">Null when EC2 has told its events, or was not asked.</param>
+    /// <param name="WhyEventsAreUnread">Null when EC2's scheduled events were read successfully or were not needed.</param>
     private sealed record Choice(Goal Goal, string? Bastion = null, string? WhyEventsAreUnread = null)
     {
         public StageOutcome Warn(StageOutcome outcome) => WhyEventsAreUnread is null

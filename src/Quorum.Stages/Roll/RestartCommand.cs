@@ -10,8 +10,10 @@ using Quorum.Status;
 
 namespace Quorum.Roll;
 
-/// <summary>Restarts nodes with what they run. It has the order, the rules and the write proof of a roll.</summary>
-/// <param name="SlotToRestart">Names joined by +. Null restarts all.</param>
+/// <summary>
+/// Restarts nodes with their current image and configuration, using the same order, safety rules and write proof as any roll.
+/// </summary>
+/// <param name="SlotToRestart">Slot names joined by +, or null for all slots.</param>
 internal sealed record RestartCommand(string? SlotToRestart = null) : Command
 {
     public override Effect Effect => Effect.ChangesCluster;
@@ -23,7 +25,7 @@ internal sealed record RestartCommand(string? SlotToRestart = null) : Command
         await cluster.Renewal(run.Progress).RequireNoneExpiredAsync(run.Cancellation);
         var goal = await GoalAsync(run, cluster, register: true);
 
-        // The revision before is the same, so going back to it would only restart the slots again.
+        // The previous revision has the same configuration, so an automatic rollback would only restart the slots again.
         var policy = RollPolicies.For(run.Settings) with { AutomaticRollback = false };
         var (outcome, rolled) = await new ProvedRoll(run.Context, cluster).RunAsync(Name, goal, policy, run.Progress, run.Cancellation);
         run.Results.Keep(rolled);
@@ -43,7 +45,7 @@ internal sealed record RestartCommand(string? SlotToRestart = null) : Command
         var slots = SlotToRestart is null ? all.All : NamedSlots.In(all, nameof(SlotToRestart), SlotToRestart);
         await new ShapeChange(run.Context, cluster).RequireFinishedAsync(run.Cancellation);
 
-        // A resumed run knows by this time which slots are done.
+        // The start time identifies this restart, so that a resumed run can recognize the slots that are already done.
         var restart = run.Work.Resumed?.Goal ?? $"{run.Context.Clock.Now.ToUnixTimeMilliseconds()}";
         await run.Work.AimAsync(restart);
         return await cluster.Site.RestartGoalAsync(slots, restart, register, run.Cancellation);

@@ -19,19 +19,21 @@ internal sealed class RollHistory(IClock clock, IProgress<StageProgress> progres
 
     public List<RollResult> Rolls { get; } = [];
 
-    /// <summary>Says why the reshaping ended between two rolls. It is null when the reshaping did not.</summary>
+    /// <summary>The error that stopped the reshaping between two rolls, or null if there was none.</summary>
     public StageException? Halt => _reshaped is { Why: [_, ..] why } ? ShapeChange.Refusal(ReshapingEnd, why) : null;
 
-    /// <summary>Says why the run has halted before its job or its credentials end. It is null for any other end.</summary>
+    /// <summary>
+    /// Set if the run halted because its CI job was about to time out or its credentials were about to expire; otherwise null.
+    /// </summary>
     public Finding? OutOfTime =>
         (_reshaped?.Why ?? []).Append(Rolls.LastOrDefault()?.Decision.Why).FirstOrDefault(why => why?.Name == TimeLeft.Name);
 
-    /// <summary>The last roll has halted for a slot's machine or disk, and not for what it was to bring.</summary>
+    /// <summary>True if the last roll halted because of a slot's instance or disk, rather than the change being deployed.</summary>
     public bool IsHeldBySlot =>
         Rolls is [.., { End: RollEnd.Halted, Last.Record.Direction: RollDirection.Forward, Decision.Why.Name: var why }]
         && (HaltReason.OfAMachine.Contains(why) || why == "disk-low-watermark");
 
-    /// <summary>A slot was restarted, started or stopped for good.</summary>
+    /// <summary>True if any slot was restarted, added or permanently stopped.</summary>
     public bool HasChangedSlots =>
         Journal.Entries.Concat(_steps).Any(entry => entry.Kind is nameof(DecisionKind.Stop) or nameof(DecisionKind.Create));
 
@@ -94,10 +96,10 @@ internal sealed class RollHistory(IClock clock, IProgress<StageProgress> progres
         }
 
         if (_steps.Exists(ClearsReshaping))
-            return StageOutcome.Changed(stage, "cleared what an interrupted reshaping had left", facts);
+            return StageOutcome.Changed(stage, "cleared the temporary exclusions left by an interrupted change of slots", facts);
 
         if (Journal.Entries.Any(entry => entry.Kind == nameof(DecisionKind.Unsuppress)))
-            return StageOutcome.Changed(stage, "cleared what an interrupted roll had left", facts);
+            return StageOutcome.Changed(stage, "cleared the temporary settings left by an interrupted roll", facts);
 
         var summary = goal.Refreshes
             ? "every instance already has its launch template's newest version"
@@ -108,7 +110,7 @@ internal sealed class RollHistory(IClock clock, IProgress<StageProgress> progres
     private static bool ClearsReshaping(JournalEntry step) =>
         step.Kind is nameof(ReshapeKind.EndDrain) or nameof(ReshapeKind.ClearVotingExclusions);
 
-    /// <summary>A reshaping stops only slots that leave.</summary>
+    /// <summary>Returns when the slot was removed. A Stop step of a reshaping always means that the slot leaves the cluster.</summary>
     private DateTimeOffset? StopOf(string slot) =>
         _steps.Find(step => step.Kind == nameof(ReshapeKind.Stop) && step.Slots.Contains(slot))?.At;
 

@@ -11,7 +11,7 @@ using Quorum.Status;
 
 namespace Quorum.Roll;
 
-/// <summary>Starts and ends the write proof of one roll, or knows why the roll has none.</summary>
+/// <summary>Starts and finishes the write proof of one roll, or records why the roll has no write proof.</summary>
 internal sealed class RollProof(StageContext context, ProvisionedCluster cluster)
 {
     private static readonly ProofOptions Options = new() { GreenWithin = TimeSpan.FromSeconds(60), MayBeginYellow = true };
@@ -25,10 +25,12 @@ internal sealed class RollProof(StageContext context, ProvisionedCluster cluster
     /// <summary>The cluster before its first restart.</summary>
     public ClusterStatus? Before { get; private set; }
 
-    /// <summary>It is null until a proof has ended.</summary>
+    /// <summary>Null until the write proof has finished or been stopped.</summary>
     public ProofResult? Result { get; private set; }
 
-    /// <summary>Starts the proof. If it is off or refused, the roll continues, and its outcome says why.</summary>
+    /// <summary>
+    /// Starts the write proof. If the proof is disabled or cannot start, the roll continues and its outcome reports the reason.
+    /// </summary>
     /// <exception cref="TransientPortException">Trying again may help.</exception>
     public async Task StartAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
     {
@@ -63,7 +65,7 @@ internal sealed class RollProof(StageContext context, ProvisionedCluster cluster
         }
     }
 
-    /// <exception cref="StageException">The proof does not hold.</exception>
+    /// <exception cref="StageException">The write proof failed.</exception>
     public async Task FinishAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
     {
         if (_proof is null) return;
@@ -73,13 +75,13 @@ internal sealed class RollProof(StageContext context, ProvisionedCluster cluster
         RequireHolds(Result);
     }
 
-    /// <summary>Reports what the clients saw of a roll that has failed.</summary>
+    /// <summary>Stops the test clients after a failed roll, and reports what they observed.</summary>
     public async Task StopAsync(IProgress<StageProgress> progress)
     {
         if (_proof is null || Result is not null) return;
 
         Result = await _proof.StopAsync();
-        progress.Report(new("write proof", $"seen until the roll ended: {Result.Seen}"));
+        progress.Report(new("write proof", $"observed before the roll stopped: {Result.Seen}"));
     }
 
     public ValueTask CleanUpAsync() => _proof?.DisposeAsync() ?? ValueTask.CompletedTask;
@@ -104,8 +106,8 @@ internal sealed class RollProof(StageContext context, ProvisionedCluster cluster
         if (proved.Proved) return;
 
         throw new StageException(
-            $"The roll ended, but its write proof does not hold: {proved}",
-            $"the proof's indices are kept: compare their copies before you do anything else, then {Advice.Status}");
+            $"The roll finished, but its write proof failed: {proved}",
+            $"the write proof's indices are kept: compare their shard copies before you do anything else, then run {Advice.Status}");
     }
 
     private string WhyTurnedOff()
@@ -121,15 +123,15 @@ internal sealed class RollProof(StageContext context, ProvisionedCluster cluster
         var login = await cluster.LoginAsync(ClusterUse.Deploy, cancellation);
         var nodes = await cluster.NodesAsync(cancellation);
 
-        // The proof gets its own route, so that it does not keep the roll's requests waiting.
+        // The write proof gets its own connection, so that it does not delay the roll's requests.
         var client = cluster.Connections.Client(login, nodes, ClusterConnections.Route.Own);
         var endpoint = await EndpointAsync(cancellation);
         return await WriterProof.StartAsync(client, options, context.Clock, cancellation, Steps, endpoint);
     }
 
     /// <summary>
-    /// Returns the proof's client of the load balancer. Returns null when there is no load balancer, or when it does
-    /// not answer even before the roll.
+    /// Returns a client that connects through the load balancer. Returns null if there is no load balancer, or if it is already unreachable
+    /// before the roll.
     /// </summary>
     private async Task<ElasticsearchClient?> EndpointAsync(CancellationToken cancellation)
     {

@@ -3,10 +3,10 @@ using Quorum.Smoke;
 
 namespace Quorum.Pipeline;
 
-/// <param name="Before">The cluster before the roll. It is null when nothing rolled or it could not be read.</param>
-/// <param name="Proof">Null when no write proof was made.</param>
+/// <param name="Before">The cluster's status before the roll. It is null if no slot was rolled or the status could not be read.</param>
+/// <param name="Proof">Null when no write proof was run.</param>
 public sealed record RolledCluster(RollReport? Report, ClusterStatus? Before, ProofResult? Proof)
 {
-    /// <summary>The cluster without the slots that have left. It is null after a stage that removes none.</summary>
+    /// <summary>The cluster without the removed slots, or null if the stage removed no slots.</summary>
     public ProvisionedCluster? After { get; init; }
 }

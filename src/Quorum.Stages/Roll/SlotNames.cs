@@ -11,16 +11,16 @@ using static Quorum.Clients.Aws.TaggedInstances;
 namespace Quorum.Roll;
 
 /// <summary>
-/// Writes the DNS names that running slots lack. An instance writes its name only at its first boot, so a hosted zone that was
-/// created again stays empty, and a node that restarts finds no seed host.
+/// Creates the missing DNS records of running slots. An instance writes its record only at first boot, so a recreated hosted zone would
+/// stay empty and a restarted node would find no seed hosts.
 /// </summary>
 internal sealed class SlotNames(StageContext context, IProgress<StageProgress> progress, CancellationToken cancellation)
 {
-    /// <summary>The same as in slot.sh.</summary>
+    /// <summary>The same TTL that slot.sh uses.</summary>
     private const int TtlSeconds = 10;
 
-    /// <returns>A warning that names them, or null when none was missing.</returns>
-    /// <exception cref="StageException">The zone is gone, or a missing name cannot be written.</exception>
+    /// <returns>A warning that lists the slots whose records were missing, or null if no record was written.</returns>
+    /// <exception cref="StageException">The hosted zone was deleted, or a missing record cannot be written.</exception>
     public async Task<string?> WriteMissingAsync()
     {
         var (stack, _) = await context.Provisioning().ReadAsync(context.Settings, cancellation);
@@ -37,7 +37,8 @@ internal sealed class SlotNames(StageContext context, IProgress<StageProgress> p
             () => AwsFailures.Classify(zone, () => WriteAsync(zone, unnamed), cancellation));
         if (written.Count == 0) return null;
 
-        var warning = $"the private hosted zone lacked the names of {Words.List(written)}, so they were written from EC2's addresses";
+        var warning = $"the private hosted zone lacked the DNS records of {Words.List(written)}, "
+            + "so Quorum created them from the instances' private IP addresses";
         progress.Warn(warning);
         return warning;
     }
@@ -49,7 +50,7 @@ internal sealed class SlotNames(StageContext context, IProgress<StageProgress> p
         return [.. cluster.Slots.ExceptBy(names, slot => slot.HostName)];
     }
 
-    // Route 53 still resolves names while its API is down, so that must not stop a roll.
+    // An outage of the Route 53 API must not stop a roll, because Route 53 still resolves names during such an outage.
     private List<SlotOutputs> NotChecked(Exception failure)
     {
         if (failure.InnerException is AmazonServiceException { ErrorCode: "NoSuchHostedZone" }) throw ZoneIsGone();
@@ -58,7 +59,10 @@ internal sealed class SlotNames(StageContext context, IProgress<StageProgress> p
         return [];
     }
 
-    /// <summary>An instance that has not registered with ECS is still booting, and will write its name itself.</summary>
+    /// <summary>
+    /// Writes the DNS records. Instances that have not registered with ECS are skipped, because they are still booting and will write their
+    /// own records.
+    /// </summary>
     /// <returns>The slots whose names were written.</returns>
     private async Task<List<string>> WriteAsync(string zone, List<SlotOutputs> slots)
     {
@@ -76,5 +80,5 @@ internal sealed class SlotNames(StageContext context, IProgress<StageProgress> p
 
     private StageException ZoneIsGone() => new(
         $"The private hosted zone {context.Settings.Infra.DnsZone} was deleted, so a node that restarts would not find the others.",
-        $"let an administrator create it again: {Advice.ProvisionInfra}\nthen {Advice.Again}");
+        $"ask an administrator to create it again: {Advice.ProvisionInfra}\nthen {Advice.Again}");
 }

@@ -8,12 +8,17 @@ using Quorum.Running;
 
 namespace Quorum.Roll;
 
-/// <summary>Replaces the instances of slots on Spot, with the rules and the write proof of a roll. The revisions stay.</summary>
+/// <summary>
+/// Replaces Spot instances with On-Demand instances, using the safety rules and write proof of a roll. The task definition revisions are
+/// kept.
+/// </summary>
 internal sealed class SpotRoll(CommandRun run, ProvisionedCluster cluster)
 {
     public const string Reason = "to move from Spot to On-Demand";
 
-    /// <summary>This follows the deployment's own roll, which may be what makes the cluster healthy enough for it.</summary>
+    /// <summary>
+    /// Replaces the Spot instances after the deployment's main roll, because the cluster may need that roll to become healthy enough.
+    /// </summary>
     public async Task<StageRun<RolledCluster>> FollowAsync(StageOutcome outcome, RolledCluster rolled)
     {
         var onSpot = await AwsFailures.OrElse<List<SpotSlot>?>(_ => null, async () => await cluster.Spot.FindAsync(run.Cancellation));
@@ -21,7 +26,8 @@ internal sealed class SpotRoll(CommandRun run, ProvisionedCluster cluster)
 
         var movable = await new NewInstanceTypes(run.Context, cluster).KeepingTheirTypeAsync(onSpot ?? [], run.Cancellation);
         if (movable.Count < onSpot?.Count)
-            outcome = outcome.Advising("a slot cannot leave Spot while a rollback holds back its new instance type; revert that type");
+            outcome = outcome.Advising(
+                "a slot cannot leave Spot while a rollback holds back its new instance type; revert the change of instance type");
         if (movable.Count > 0)
         {
             (var moved, rolled) = await RunAsync(outcome.Stage, movable);
@@ -40,7 +46,8 @@ internal sealed class SpotRoll(CommandRun run, ProvisionedCluster cluster)
         var roll = new ProvedRoll(run.Context, cluster);
         var moved = await roll.RunAsync(stage, await GoalAsync(slots), RollPolicies.For(run.Settings), run.Progress, run.Cancellation);
 
-        // The stack still has the former purchase option. RollService alone must not apply the checkout's infrastructure.
+        // Update the stack, which still has the previous purchase option. Skip this if RollService runs on its own, because it must not
+        // apply the checkout's infrastructure.
         if (run.Results.Infra is not null)
         {
             var update = new StackUpdate(run.Context, run.Progress);

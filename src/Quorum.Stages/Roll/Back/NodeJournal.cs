@@ -9,14 +9,14 @@ using Quorum.Settings;
 
 namespace Quorum.Roll.Back;
 
-/// <summary>Records what a deployment brings to the nodes and to Kibana.</summary>
+/// <summary>Records the changes that a deployment applies to the nodes and to Kibana.</summary>
 internal sealed class NodeJournal(ProvisionedCluster cluster)
 {
     private DeployedStore Store => cluster.Context.Deployed;
 
     private QuorumSettings Settings => cluster.Context.Settings;
 
-    /// <summary>Notes the attempt, runs the roll, and notes its success.</summary>
+    /// <summary>Records the attempt, runs the roll, and records its success.</summary>
     public async Task<StageRun<RolledCluster>> RecordAsync(
         NextDeployment next, Func<Task<StageRun<RolledCluster>>> roll, CancellationToken cancellation)
     {
@@ -33,7 +33,9 @@ internal sealed class NodeJournal(ProvisionedCluster cluster)
         }
     }
 
-    /// <summary>Applies the step that follows a roll, and completes the run's entry with what the nodes have now.</summary>
+    /// <summary>
+    /// Updates the deployment record after a roll, and adds the nodes' current image and secret versions to this run's history entry.
+    /// </summary>
     public async Task FinishAsync(
         Func<DeploymentRecord, DeploymentRecord> step, RolledCluster rolled, CancellationToken cancellation,
         Func<Deployed, DeployedPart?>? mirrored = null)
@@ -44,7 +46,7 @@ internal sealed class NodeJournal(ProvisionedCluster cluster)
         var running = (await new RevisionStore(cluster).PresentAsync(cancellation)).Values.FirstOrDefault();
         await Store.AmendAsync(entry => entry with { Image = running?.Image, Secrets = running?.Secrets }, cancellation);
 
-        // The run after a failed one may have nothing left to change. The history must still show that it has succeeded.
+        // A retry of a failed deployment may have nothing left to change. It still gets a history entry, to show that it succeeded.
         DeploymentRecord WithTheRoll(DeploymentRecord next) => next.History.Deployments switch
         {
             _ when rolled.Report is { Touched.Count: > 0 and var count } => next.Listing($"{Words.Count(count, "slot")} restarted"),
@@ -70,7 +72,10 @@ internal sealed class NodeJournal(ProvisionedCluster cluster)
         return now.Replacing(nodes, next.Nodes) with { Deployed = now.Deployed with { Tried = tried, IsRollingBack = false } };
     }
 
-    /// <summary>An older commit, or a branch from one, has not reverted the rejected changes. The main branch still has them.</summary>
+    /// <summary>
+    /// Returns whether the checkout does not contain the rejected commit. Deploying such a checkout does not count as a revert, because the
+    /// main branch still has the rejected changes.
+    /// </summary>
     private bool Lacks(DeployedCommit? rejected)
     {
         if (rejected is null) return false;

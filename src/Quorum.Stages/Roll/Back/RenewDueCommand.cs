@@ -10,15 +10,20 @@ using Quorum.Status;
 
 namespace Quorum.Roll.Back;
 
-/// <summary>Renews the certificates that are due, in a roll of the running revisions. It applies nothing of the checkout.</summary>
+/// <summary>
+/// Renews the certificates that expire soon, by rolling the nodes with their current configuration. Nothing from the checkout is deployed.
+/// </summary>
 internal sealed record RenewDueCommand : Command
 {
     public override Effect Effect => Effect.ChangesCluster;
 
-    /// <summary>It runs in the place of a refused deployment, so it also brings the secure settings stored since a rollback.</summary>
+    /// <summary>
+    /// True when this command runs instead of a refused deployment. It then also applies the secure settings that were stored after a
+    /// rollback.
+    /// </summary>
     public bool IsForADeployment { get; init; }
 
-    private StageOutcome NothingDue => StageOutcome.Unchanged(Name, "no node's certificate is due");
+    private StageOutcome NothingDue => StageOutcome.Unchanged(Name, "no node's certificate is due for renewal");
 
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {
@@ -35,8 +40,8 @@ internal sealed record RenewDueCommand : Command
         if (https != HttpsChange.WaitsForClients) return outcome;
 
         return outcome
-            .Warn("port 9200 keeps its certificate: running applications may not know the next one's CA")
-            .Advising($"restart the applications, then {Advice.To(Name).With("--clients-restarted")}");
+            .Warn("port 9200 keeps its certificate, because running applications may not trust the new certificate's CA yet")
+            .Advising($"restart the applications, then run {Advice.To(Name).With("--clients-restarted")}");
     }
 
     public override async Task<StageOutcome> PreviewAsync(CommandRun run)
@@ -48,7 +53,9 @@ internal sealed record RenewDueCommand : Command
         return steps is [] ? NothingDue : StageOutcome.Planned(Name, $"would {Words.List(steps)}");
     }
 
-    /// <summary>The team renews its own certificate by storing a new one in the parameter that is deployed.</summary>
+    /// <summary>
+    /// Applies the team's own HTTPS certificate again, because the team renews it by overwriting the deployed SSM parameter.
+    /// </summary>
     private static async Task<HttpsChange> RenewHttpsAsync(CommandRun run, ProvisionedCluster cluster)
     {
         if (await cluster.Certificates.ReadAsync(run.Cancellation) is not { State.Https: not null }) return HttpsChange.None;

@@ -11,10 +11,10 @@ using Quorum.Status;
 namespace Quorum.Roll.Back;
 
 /// <summary>
-/// Takes back the last deployment that changed the nodes, under the same rules and write proof. A second run has the same goal,
-/// whether the first one ended or not. Only a deployment goes forward again.
+/// Rolls back the last deployment that changed the nodes, with the safety rules and write proof of any roll. Running it again targets the
+/// same revisions: it neither goes further back nor undoes the rollback. Only a deployment moves forward again.
 /// </summary>
-/// <param name="EcsAlone">Goes on while Elasticsearch does not answer. It is only for a cluster that is down.</param>
+/// <param name="EcsAlone">Continues even if Elasticsearch does not respond. Use it only for a cluster that is down.</param>
 internal sealed record RollbackCommand(bool EcsAlone) : Command
 {
     public override Effect Effect => Effect.ChangesCluster;
@@ -24,21 +24,21 @@ internal sealed record RollbackCommand(bool EcsAlone) : Command
         var cluster = await run.ClusterAsync();
         await LossAdvice.RequireNoneOfSlotsAsync(run.Context, run.Cancellation);
 
-        // A cluster that is down must come back first, whatever its shape.
+        // An unfinished change of slots or roles must not block the rollback of a cluster that is down.
         var isDown = EcsAlone && await cluster.WhyAwayAsync(run.Cancellation) is not null;
         if (!isDown) await new ShapeChange(run.Context, cluster).RequireFinishedAsync(run.Cancellation);
 
         var back = await ReadAsync(run, cluster);
 
-        // A wrong value may keep a node from starting, and the roll would then halt without this advice.
-        foreach (var line in back.CopyingBack) run.Output.Say($"Secure settings keep today's values; {line}");
+        // Print this advice before the roll, because a wrong secure setting may stop a node from starting and halt the roll.
+        foreach (var line in back.CopyingBack) run.Output.Say($"Secure settings keep their current values; {line}");
 
         var (outcome, rolled) = await back.RunAsync(run, Name, EcsAlone);
         run.Results.Keep(rolled);
         outcome = WithSecrets(outcome, back);
         if (outcome.Result == StageResult.Unchanged)
         {
-            const string summary = "no slot was restarted: each runs the last good revision that Quorum knows";
+            const string summary = "no slot was restarted: each already runs the last good revision that Quorum knows";
             return (outcome with { Summary = summary })
                 .Advising("to go further back, revert the change in the repository and deploy it");
         }
@@ -55,7 +55,7 @@ internal sealed record RollbackCommand(bool EcsAlone) : Command
         var back = await ReadAsync(run, cluster);
         var goal = await back.GoalAsync(register: false, run.Cancellation);
 
-        // A preview looks only once, so copies that do not move now count as stuck.
+        // A preview polls only once, so it treats shard copies that are not recovering right now as stuck.
         var seen = await cluster.ObserveAsync(goal, ClusterUse.Deploy, run.Cancellation);
         seen = seen with { Memory = seen.Memory with { StuckSince = DateTimeOffset.MinValue } };
 
@@ -63,7 +63,7 @@ internal sealed record RollbackCommand(bool EcsAlone) : Command
         var text = $"{plan}".TrimEnd();
         if (plan.NothingToDo) return WithSecrets(StageOutcome.Unchanged(Name, text), back);
 
-        return WithSecrets(StageOutcome.Planned(Name, $"would take back {back.Subject}: {text}"), back);
+        return WithSecrets(StageOutcome.Planned(Name, $"would roll back {back.Subject}: {text}"), back);
     }
 
     private static async Task<TakingBack> ReadAsync(CommandRun run, ProvisionedCluster cluster)

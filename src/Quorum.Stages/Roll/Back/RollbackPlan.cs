@@ -9,7 +9,7 @@ using Quorum.Settings;
 
 namespace Quorum.Roll.Back;
 
-/// <summary>Works out, from what was read, which revision a rollback gives each slot.</summary>
+/// <summary>Determines the task definition revision that each slot is rolled back to.</summary>
 internal sealed class RollbackPlan
 {
     private const string DeployItAgain = "deploy the version or configuration that you want back";
@@ -28,30 +28,30 @@ internal sealed class RollbackPlan
     /// <summary>The types of the instances that are registered for each slot.</summary>
     public required ILookup<string, string> InstanceTypes { get; init; }
 
-    /// <summary>Today's version of each secure setting that was not removed.</summary>
+    /// <summary>The current version of each secure setting that was not removed.</summary>
     public required IReadOnlyDictionary<string, long> StoredSecrets { get; init; }
 
     public required TlsState? Tls { get; init; }
 
-    /// <summary>The platforms that the former image was built for, if the history has them.</summary>
+    /// <summary>The platforms that the previous image was built for, if the deployment history records them.</summary>
     public required string? FormerPlatforms { get; init; }
 
     public required bool AllowsDowngrade { get; init; }
 
-    /// <summary>The secure settings that the rejected deployment added. The former image may not start with them.</summary>
+    /// <summary>The secure settings that the rejected deployment added. The previous image might not start with them.</summary>
     public Dictionary<string, long> AddedSecrets => SecretsOf(Present).Concat(Point.Secrets)
         .ExceptBy(SecretsOf(Former).Keys, secret => secret.Key)
         .Where(secret => StoredSecrets.ContainsKey(secret.Key))
         .ToDictionary();
 
-    /// <summary>The former version of each secure setting that has a newer value now.</summary>
+    /// <summary>The previous version of each secure setting that has a newer value now.</summary>
     public Dictionary<string, long> ChangedSecrets =>
         SecretsOf(Former).Where(secret => StoredSecrets.GetValueOrDefault(secret.Key) > secret.Value).ToDictionary();
 
     public List<string> RemovedSecrets => [.. SecretsOf(Former).Keys.Except(StoredSecrets.Keys)];
 
     /// <returns>The revision for each slot. A slot that must stay on a newer version is left out.</returns>
-    /// <exception cref="StageException">A slot cannot go back.</exception>
+    /// <exception cref="StageException">A slot cannot be rolled back.</exception>
     public Dictionary<string, Revision> Targets()
     {
         var targets = new Dictionary<string, Revision>();
@@ -66,11 +66,14 @@ internal sealed class RollbackPlan
     private static Dictionary<string, long> SecretsOf(IReadOnlyDictionary<string, Revision> revisions) =>
         revisions.Values.SelectMany(revision => revision.Secrets).DistinctBy(secret => secret.Key).ToDictionary();
 
-    /// <summary>A slot that was added since has no former revision, so it follows another slot.</summary>
+    /// <summary>
+    /// Returns the slot's previous revision. For a slot that was added after the rollback point, it is derived from another slot's.
+    /// </summary>
     private Revision? FormerOf(SlotOutputs slot)
     {
         if (Former.TryGetValue(slot.Name, out var former)) return former;
-        if (Point.Revisions.TryGetValue(slot.Name, out var arn)) throw new StageException($"{arn} does not exist any more", DeployItAgain);
+        if (Point.Revisions.TryGetValue(slot.Name, out var arn))
+            throw new StageException($"The previous task definition {arn} does not exist any more", DeployItAgain);
 
         var sibling = Infra.Slots.FirstOrDefault(each => each.Group == slot.Group && Former.ContainsKey(each.Name));
         var other = sibling is null ? Former.Values.FirstOrDefault() : Former[sibling.Name];
@@ -86,7 +89,7 @@ internal sealed class RollbackPlan
         var secrets = StoredSecrets.IntersectBy(former.Secrets.Keys, secret => secret.Key).ToDictionary();
         var target = former.In(present).WithHeapFor(type).WithSecrets(secrets, Infra);
 
-        // A node reads today's value of a secure setting whenever it starts, so no restart would bring the former one back.
+        // Skip the restart if only the values of secure settings differ, because a starting node always reads the current values.
         var hasSameSettings = secrets.Keys.ToHashSet().SetEquals(present.Secrets.Keys);
         if (hasSameSettings && target.HasTheContentOf(present.WithSecrets(secrets, Infra))) return present;
 
@@ -102,9 +105,10 @@ internal sealed class RollbackPlan
         if (named.Contains($"/tls/{Tls.Certificates}/", StringComparison.Ordinal)) return;
 
         throw new StageException(
-            $"{former.Definition.Family}:{former.Definition.Revision} ran with certificates that have been rotated since "
+            $"Quorum cannot roll back to task definition {former.Definition.Family}:{former.Definition.Revision}: "
+                + "it ran with certificates that have been rotated since "
                 + $"({named[named.IndexOf("/tls/", StringComparison.Ordinal)..]})",
-            $"{DeployItAgain}: a deployment uses the present certificates");
+            $"{DeployItAgain}: a deployment uses the current certificates");
     }
 
     private static void RequireSameRoles(SlotOutputs slot, Revision former, Revision present)
@@ -112,8 +116,9 @@ internal sealed class RollbackPlan
         if (!RoleChanges.Differ(RoleChanges.RolesOf(present.Definition), RoleChanges.RolesOf(former.Definition))) return;
 
         throw new StageException(
-            $"The last roll changed the roles of {slot.Name}, and a rollback moves neither copies nor votes.",
-            $"declare the slots as they were, then {Advice.Deploy}");
+            $"The last roll changed the roles of {slot.Name}. Rollback cannot undo that, "
+                + "because it does not move shard copies or change the voting configuration.",
+            $"declare the slots as they were, then run {Advice.Deploy}");
     }
 
     private void RequireThePlatform(SlotOutputs slot)
@@ -121,19 +126,20 @@ internal sealed class RollbackPlan
         var needed = InstanceTypes[slot.Name].Select(QuorumSettings.PlatformOf);
         if (FormerPlatforms is null || needed.Except(FormerPlatforms.Split('+')).FirstOrDefault() is not { } missing) return;
 
-        throw new StageException($"{slot.Name} runs on {missing} now, and the former image is only for {FormerPlatforms}.", DeployItAgain);
+        throw new StageException(
+            $"{slot.Name} runs on {missing} now, but the previous image was built only for {FormerPlatforms}.", DeployItAgain);
     }
 
     private bool MayRun(SlotOutputs slot, ElasticsearchVersion former, ElasticsearchVersion present)
     {
         if (former.IsKnown && former == present) return true;
 
-        // A slot that came up with the new version stays there. One that did not may try its former one.
+        // A slot that is healthy on the new version stays on it. A slot that failed to start may try its previous version.
         if (AllowsDowngrade) return Services[slot.Name].Task is not { Health: TaskHealth.Healthy };
 
         throw new StageException(
             $"{slot.Name} ran Elasticsearch {former} before and runs {present} now: an older version cannot use its data path",
-            "deploy a fixed newer version; or, for slots that did not come up with it, "
+            $"deploy a fixed newer version; or, to downgrade only the slots that failed to start, run "
                 + $"{Advice.Rollback.With("--allow-versions", KnownVersions.Downgrade)}: Elasticsearch refuses data that is too new");
     }
 }

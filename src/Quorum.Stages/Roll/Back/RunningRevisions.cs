@@ -9,14 +9,14 @@ using Quorum.Running;
 
 namespace Quorum.Roll.Back;
 
-/// <summary>Makes goals from the revisions that the slots run, so that nothing of the checkout reaches the nodes.</summary>
+/// <summary>Builds roll goals from the slots' current revisions, so that no change from the checkout reaches the nodes.</summary>
 internal sealed class RunningRevisions(ProvisionedCluster cluster)
 {
     private readonly RevisionStore _revisions = new(cluster);
 
     private DeployedStore Store => cluster.Context.Deployed;
 
-    /// <summary>While a rollback is in effect, gives the slots today's certificates and secure settings.</summary>
+    /// <summary>Rolls out the current certificates and secure settings while a rollback is in effect.</summary>
     public async Task<StageRun<RolledCluster>> RollAsync(CommandRun run, string stage)
     {
         var goal = await KeepRollbackAsync(await RenewedAsync(run.Cancellation), run.Cancellation);
@@ -26,13 +26,14 @@ internal sealed class RunningRevisions(ProvisionedCluster cluster)
         return rolled;
     }
 
-    /// <summary>Returns the goal that gives each slot with a service today's certificates.</summary>
+    /// <summary>Returns a goal that applies the current certificates to every slot that has an ECS service.</summary>
     public async Task<Goal> RenewedAsync(CancellationToken cancellation)
     {
         var lives = await cluster.Certificates.ReadAsync(cancellation);
         var present = await _revisions.PresentAsync(cancellation);
 
-        // A slot that an interrupted renewal has stopped is not due any more, but still needs the label that the others have.
+        // Continue an interrupted renewal even if no certificate is due any more. A slot that the renewal left stopped still needs the same
+        // renewal label as the other slots.
         var hasBegun = present.Values.Any(revision => revision.Renewal == lives?.State.Renewal);
         var renewal = hasBegun || lives is { AreNodesDue: true } ? lives?.State.Renewal : null;
         var renewed = lives is null ? [] : await cluster.Site.WithPresentCertificatesAsync(lives.State, cancellation, renewal);
@@ -44,7 +45,10 @@ internal sealed class RunningRevisions(ProvisionedCluster cluster)
         return new(cluster.Infra.ClusterName, slots);
     }
 
-    /// <summary>While a rollback is in effect, takes only the certificates from a goal, and adds today's secure settings.</summary>
+    /// <summary>
+    /// Limits a goal while a rollback is in effect: slots keep their configuration, and get only the goal's certificates and the current
+    /// secure settings.
+    /// </summary>
     public async Task<Goal> KeepRollbackAsync(Goal goal, CancellationToken cancellation)
     {
         if ((await Store.ReadAsync(cancellation)).Rejected is null) return goal;
@@ -60,7 +64,7 @@ internal sealed class RunningRevisions(ProvisionedCluster cluster)
         return await _revisions.GoalAsync(goal, targets, register: true, cancellation);
     }
 
-    /// <summary>Names the secure settings that each slot would get, change or lose during a rollback.</summary>
+    /// <summary>Returns the secure settings that would be added, changed or removed on each slot while a rollback is in effect.</summary>
     public async Task<ILookup<string, string>> ChangedSecretsAsync(CancellationToken cancellation)
     {
         var stored = await cluster.Context.StoredSecretsAsync(cancellation);
@@ -72,7 +76,10 @@ internal sealed class RunningRevisions(ProvisionedCluster cluster)
         return changes.ToLookup(change => change.Slot, change => change.Name);
     }
 
-    /// <summary>Release 1.3.0 did not record them, but the roll record of its rollback names the rejected revisions.</summary>
+    /// <summary>
+    /// Returns the secure settings that the rejected deployment added. Release 1.3.0 did not record them, so after its rollbacks they are
+    /// derived from the revisions in the roll record.
+    /// </summary>
     private Task<IReadOnlyDictionary<string, long>> RejectedSecretsAsync(CancellationToken cancellation) => AwsFailures.Explain(
         "The last roll could not be read", "ssm:GetParameter", async () =>
     {

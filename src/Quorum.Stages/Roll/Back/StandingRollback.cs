@@ -8,8 +8,8 @@ using Quorum.Running;
 namespace Quorum.Roll.Back;
 
 /// <summary>
-/// What a deployment does to the nodes while a rollback is in effect. They keep their configuration, and still get new certificates
-/// and the secure settings that were stored or removed since.
+/// Deploys to the nodes while a rollback is in effect. The nodes keep their configuration, but still get new certificates and any changes
+/// made to secure settings after the rollback.
 /// </summary>
 internal sealed class StandingRollback(NextDeployment next, ProvisionedCluster cluster)
 {
@@ -17,24 +17,24 @@ internal sealed class StandingRollback(NextDeployment next, ProvisionedCluster c
 
     private Deployed Deployed => next.Record.Deployed;
 
-    /// <summary>The rollback was interrupted or has halted, so the deployment finishes it.</summary>
+    /// <summary>True if the rollback was interrupted or halted. The deployment then finishes it.</summary>
     public bool IsUnfinished => Deployed.IsRollingBack;
 
     public string Warning => WarningOf(Deployed);
 
-    /// <summary>Returns the slots that the rollback has still to restart.</summary>
+    /// <summary>Returns the slots that the rollback still has to restart.</summary>
     public async Task<List<string>> SlotsLeftAsync(CancellationToken cancellation) =>
         IsUnfinished ? (await TakingBack.ReadAsync(cluster, cancellation)).SlotsLeft() : [];
 
-    /// <summary>Returns the refusal of a deployment that cannot do without new revisions, or null.</summary>
-    /// <param name="changesSlots">Slots would come or go.</param>
+    /// <summary>Returns an error if the deployment needs new revisions, which the rollback forbids. Otherwise returns null.</summary>
+    /// <param name="changesSlots">True if the deployment would add or remove slots.</param>
     public StageException? Refusal(bool changesSlots) => next.Refusal ?? (changesSlots
         ? new HeldBackException(
             $"No slot was added or removed, because {Deployed.StandingRollback}.",
-            $"revert or correct what failed, then {Advice.Again}\nto deploy the rejected change after all: {next.Overruling}")
+            $"revert or correct what failed, then run {Advice.Again}\nto deploy the rejected change after all: {next.Overruling}")
         : null);
 
-    /// <summary>Finishes an interrupted rollback, and gives the slots' revisions today's certificates and secure settings.</summary>
+    /// <summary>Finishes an interrupted rollback, and rolls out the current certificates and secure settings.</summary>
     public async Task<StageRun<RolledCluster>> RollAsync(CommandRun run, string stage)
     {
         var services = (await cluster.Site.Ecs.ReadAsync(cluster.PresentGoal, run.Cancellation)).Slots;
@@ -46,8 +46,8 @@ internal sealed class StandingRollback(NextDeployment next, ProvisionedCluster c
 
     private string WarningOf(Deployed deployed) => next.Rollback?.Returning is [_, ..] rejected
         ? $"{deployed.StandingRollback}. Rejected: {Words.List(rejected, RollbackVerdict.ChangesNamed)}. "
-            + $"To deploy that after all: {next.Overruling}"
-        : $"{deployed.StandingRollback}. The record names no rejected setting or file, so a correction may not be recognized. "
+            + $"To deploy the rejected changes after all: {next.Overruling}"
+        : $"{deployed.StandingRollback}. Quorum has no record of which setting or file was rejected, so it may not recognize your fix. "
             + $"To deploy this checkout to the nodes: {next.Overruling}";
 
     private async Task<StageRun<RolledCluster>> FinishAsync(CommandRun run, string stage)
@@ -55,7 +55,7 @@ internal sealed class StandingRollback(NextDeployment next, ProvisionedCluster c
         var back = await TakingBack.ReadAsync(cluster, run.Cancellation);
         var finished = await back.RunAsync(run, stage, ecsAlone: false);
 
-        // A slot that went back in an earlier run still has the certificate and the secure settings of that day.
+        // A slot that an earlier run rolled back may have an outdated certificate or outdated secure settings by now.
         var isDue = await cluster.Certificates.ReadAsync(run.Cancellation) is { AreNodesDue: true };
         var changed = await _running.ChangedSecretsAsync(run.Cancellation);
         if (!isDue && changed.Count == 0) return finished;

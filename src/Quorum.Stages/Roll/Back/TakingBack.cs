@@ -12,26 +12,32 @@ using Quorum.Settings;
 
 namespace Quorum.Roll.Back;
 
-/// <summary>Takes back the last deployment that changed the nodes, and notes what was rejected, so that none brings it back.</summary>
+/// <summary>
+/// Rolls back the last deployment that changed the nodes. It records the rejected changes, so that later deployments do not reapply them.
+/// </summary>
 internal sealed class TakingBack(ProvisionedCluster cluster, RollbackPlan plan)
 {
     public Policy Policy => RollPolicies.For(cluster.Context.Settings) with { TakesBack = true };
 
-    /// <summary>Names the deployment that is taken back.</summary>
+    /// <summary>The display name of the deployment that is rolled back.</summary>
     public string Subject => plan.Point.Number is { } number ? $"deployment {number}" : "the last roll";
 
-    /// <summary>Says which secure settings do not go back, and which leave the nodes.</summary>
+    /// <summary>Warnings about the secure settings that are not rolled back, or that are removed from the nodes.</summary>
     public IEnumerable<string> Warnings =>
     [
-        .. plan.ChangedSecrets.Keys.Select(name => $"the secure setting {name} keeps today's value, because a former one may have leaked"),
-        .. plan.AddedSecrets.Keys.Select(name => $"the secure setting {name} stays off the nodes until you store it again"),
-        .. plan.RemovedSecrets.Select(name => $"the secure setting {name} was removed, and does not come back"),
+        .. plan.ChangedSecrets.Keys.Select(
+            name => $"the secure setting {name} keeps its current value, in case the previous value was replaced after a leak"),
+        .. plan.AddedSecrets.Keys.Select(name => $"the secure setting {name} is removed from the nodes until you store it again"),
+        .. plan.RemovedSecrets.Select(name => $"the secure setting {name} was removed, and the rollback does not restore it"),
     ];
 
-    /// <summary>Copies the former values back. Some settings work only in pairs, so the one deployment comes last.</summary>
+    /// <summary>
+    /// The commands that restore the previous values of secure settings. A single deployment follows them all, because some settings work
+    /// only in pairs.
+    /// </summary>
     public Remedy CopyingBack => plan.ChangedSecrets.Count == 0
         ? Remedy.None
-        : $"to get the former values back: {plan.ChangedSecrets.Aggregate((Remedy)"", Copying)}{Advice.Deploy}";
+        : $"to get the previous values back: {plan.ChangedSecrets.Aggregate((Remedy)"", Copying)}{Advice.Deploy}";
 
     /// <exception cref="StageException">No deployment is known to have changed the nodes.</exception>
     public static Task<TakingBack> ReadAsync(ProvisionedCluster cluster, CancellationToken cancellation) => AwsFailures.Explain(
@@ -42,9 +48,9 @@ internal sealed class TakingBack(ProvisionedCluster cluster, RollbackPlan plan)
         if (history.Damage is { } damage) context.Say($"warning: {damage}");
 
         var point = await new RollbackPoints(cluster).FindAsync(history, cancellation) ?? throw new StageException(
-            "There is no roll to take back, because no deployment on record has changed the nodes. "
-                + "Restarts, new certificates and new instances are not taken back.",
-            $"{Advice.Plan} shows what runs and what would change");
+            "There is nothing to roll back, because no deployment on record has changed the nodes. "
+                + "Restarts, new certificates and new instances are not rolled back.",
+            $"to see what is running and what would change, run {Advice.Plan}");
 
         var revisions = new RevisionStore(cluster);
         var services = (await site.Ecs.ReadAsync(site.Present, cancellation)).Slots;
@@ -66,7 +72,7 @@ internal sealed class TakingBack(ProvisionedCluster cluster, RollbackPlan plan)
         });
     });
 
-    /// <summary>Returns the slots that the rollback has still to restart.</summary>
+    /// <summary>Returns the slots that the rollback still has to restart.</summary>
     public List<string> SlotsLeft() => [.. plan.Targets().Except(plan.Present).Select(slot => slot.Key)];
 
     /// <inheritdoc cref="RevisionStore.GoalAsync"/>
@@ -81,12 +87,13 @@ internal sealed class TakingBack(ProvisionedCluster cluster, RollbackPlan plan)
         return new RevisionStore(cluster).GoalAsync(new(cluster.Infra.ClusterName, slots), targets, register, cancellation);
     }
 
-    /// <param name="stage">The name that the outcome gets.</param>
+    /// <param name="stage">The stage name for the outcome.</param>
     public async Task<StageRun<RolledCluster>> RunAsync(CommandRun run, string stage, bool ecsAlone)
     {
         var goal = await GoalAsync(register: true, run.Cancellation);
 
-        // The next note holds later deployments back. If the runner dies after it, Status must know of the rollback.
+        // Record the rollback as unfinished before writing the rejection, which blocks later deployments. If this process then dies, Status
+        // can report the rollback.
         await run.Work.BeforeAsync(Change.Prepares);
         await run.Context.Deployed.ChangeAsync(Rejecting, run.Cancellation);
         foreach (var change in run.Context.Deployed.Entry?.Changes ?? []) run.Output.Say(change);

@@ -3,8 +3,8 @@ using Quorum.Rollout;
 
 namespace Quorum.Roll.Points;
 
-/// <summary>A roll writes its record before it touches a slot. This store saves the rollback point just before that.</summary>
-/// <param name="isOfADeployment">Only a deployment moves the point.</param>
+/// <summary>Saves the rollback point just before a roll writes its record, which happens before the roll changes any slot.</summary>
+/// <param name="isOfADeployment">True for a deployment. Other rolls do not update the rollback point.</param>
 internal sealed class PointKeepingStore(IRollStore store, RollbackPoints points, bool isOfADeployment) : IRollStore
 {
     private bool _hasKeptLastRoll;
@@ -18,7 +18,7 @@ internal sealed class PointKeepingStore(IRollStore store, RollbackPoints points,
         }
         catch (StageException failure) when (failure.InnerException is TransientPortException transient)
         {
-            // The roll retries its own calls, so it retries these too.
+            // Rethrow as a transient error, so that the roll retries this call like its other calls.
             throw new TransientPortException(transient.Message, transient);
         }
 

@@ -20,7 +20,7 @@ internal sealed class RevisionStore(ProvisionedCluster cluster)
     public Task<Dictionary<string, Revision>> PresentAsync(CancellationToken cancellation) => AwsFailures.Explain(
         Unread, "ecs:Describe*", async () => await ReadAsync(await cluster.Site.CurrentAsync(cancellation), cancellation));
 
-    /// <summary>Reads a revision for each slot. One that was deleted is left out.</summary>
+    /// <summary>Reads the given revision of each slot. Deleted revisions are left out.</summary>
     public Task<Dictionary<string, Revision>> ReadAsync(IEnumerable<KeyValuePair<string, string>> arns, CancellationToken cancellation) =>
         AwsFailures.Explain(Unread, "ecs:DescribeTaskDefinition", async () =>
     {
@@ -31,7 +31,7 @@ internal sealed class RevisionStore(ProvisionedCluster cluster)
     });
 
     /// <summary>Returns the goal with these revisions as its targets.</summary>
-    /// <param name="register">False writes nothing, and gives a slot that needs a new revision a placeholder.</param>
+    /// <param name="register">If false, nothing is registered, and a slot that needs a new revision gets a placeholder.</param>
     public Task<Goal> GoalAsync(Goal goal, IReadOnlyDictionary<string, Revision> targets, bool register, CancellationToken cancellation) =>
         AwsFailures.Explain("The task definitions could not be registered", "ecs:*TaskDefinition, iam:PassRole", async () =>
     {

@@ -5,14 +5,17 @@ using Quorum.Rollout;
 
 namespace Quorum.Roll.Points;
 
-/// <summary>Keeps what the slots ran before the last change to the nodes. The roll record cannot, because any roll replaces it.</summary>
+/// <summary>
+/// Stores the revisions that the slots ran before the last change to the nodes. They are kept apart from the roll record, which every roll
+/// overwrites.
+/// </summary>
 internal sealed class RollbackPoints(ProvisionedCluster cluster)
 {
     private readonly RevisionStore _revisions = new(cluster);
 
     private DeployedStore Store => cluster.Context.Deployed;
 
-    /// <summary>Returns the point that a rollback goes back to, or null if no deployment is known to have changed the nodes.</summary>
+    /// <summary>Returns the rollback point, or null if no deployment is known to have changed the nodes.</summary>
     public async Task<RollbackPoint?> FindAsync(DeploymentHistory history, CancellationToken cancellation)
     {
         if (history.RollbackPoint is { } kept) return kept;
@@ -23,7 +26,10 @@ internal sealed class RollbackPoints(ProvisionedCluster cluster)
         return isReached || !point.IsFinished || await ChangedAsync(point.Revisions, current, cancellation) is not [] ? point : null;
     }
 
-    /// <summary>A release before 1.4.0 kept only the roll record. Call this before another roll replaces that.</summary>
+    /// <summary>
+    /// Saves a rollback point from the last roll record, which is all that releases before 1.4.0 stored. Call this before another roll
+    /// overwrites the record.
+    /// </summary>
     public async Task KeepLastRollAsync(CancellationToken cancellation)
     {
         if ((await Store.ReadRecordAsync(cancellation)).History.RollbackPoint is not null) return;
@@ -33,14 +39,17 @@ internal sealed class RollbackPoints(ProvisionedCluster cluster)
         await Store.ChangeAsync(now => now with { History = now.History with { RollbackPoint = point } }, cancellation);
     }
 
-    /// <summary>Call this before a deployment's roll stops its first slot. A renewal or a new instance leaves the point as it is.</summary>
+    /// <summary>
+    /// Updates the rollback point. Call this before a deployment stops its first slot. A roll that only renews certificates or instances
+    /// leaves the point unchanged.
+    /// </summary>
     public async Task MoveAsync(Goal goal, RollRecord roll, CancellationToken cancellation)
     {
         var targets = RevisionStore.TargetsOf(goal);
         var before = Before(roll, goal, goal.All, await cluster.Site.CurrentAsync(cancellation));
         if (await ChangedAsync(before, targets, cancellation) is not [var changed, ..]) return;
 
-        // What an unfinished deployment has left on a slot was never proved, so it is nothing to go back to.
+        // A revision from an unfinished deployment was never verified, so keep the earlier revision as the rollback target.
         if ((await Store.ReadRecordAsync(cancellation)).History.RollbackPoint is { IsFinished: false } unfinished)
         {
             foreach (var slot in await ChangedAsync(unfinished.Revisions, before, cancellation)) before[slot] = unfinished.Revisions[slot];
@@ -77,7 +86,7 @@ internal sealed class RollbackPoints(ProvisionedCluster cluster)
         }
     }
 
-    /// <summary>Returns what these slots ran before a roll, and what the others run now.</summary>
+    /// <summary>Returns the revision before the roll for each of the given slots, and the current revision for all other slots.</summary>
     private static Dictionary<string, string> Before(RollRecord roll, Goal goal, SlotSet slots, Dictionary<string, string> current)
     {
         var before = new Dictionary<string, string>(current);
@@ -89,7 +98,9 @@ internal sealed class RollbackPoints(ProvisionedCluster cluster)
         return before;
     }
 
-    /// <summary>Names the slots whose two revisions differ in more than a restart, certificates, memory or the stack.</summary>
+    /// <summary>
+    /// Returns the slots whose two revisions differ. Differences caused by a restart, certificates, memory or stack outputs are ignored.
+    /// </summary>
     private async Task<List<string>> ChangedAsync(
         IReadOnlyDictionary<string, string> earlier, IReadOnlyDictionary<string, string> later, CancellationToken cancellation)
     {

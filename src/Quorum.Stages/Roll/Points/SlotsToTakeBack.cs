@@ -3,16 +3,16 @@ using Quorum.Rollout;
 
 namespace Quorum.Roll.Points;
 
-/// <summary>Finds the slots that a rollback must bring to the revision that the roll record has for them.</summary>
+/// <summary>Uses the roll record to find the slots that must be rolled back.</summary>
 internal static class SlotsToTakeBack
 {
     /// <summary>
-    /// Returns the slots that the last roll touched, and those that still run what an unfinished roll or a rollback
-    /// found there. Returns none when the last roll was the rollback of a release.
+    /// Returns the slots that the last roll changed, plus the slots that still run an unverified revision from an earlier roll. Returns no
+    /// slots if the last roll was itself a rollback by an earlier Quorum release.
     /// </summary>
     /// <param name="now">The revision of each slot's service.</param>
     /// <exception cref="StageException">
-    /// That rollback was interrupted, so nothing says where the others must go.
+    /// A rollback by an earlier Quorum release was interrupted, so the target revisions of the remaining slots are unknown.
     /// </exception>
     public static SlotSet Of(RollRecord record, Goal present, IReadOnlyList<string?> now)
     {
@@ -23,13 +23,14 @@ internal static class SlotsToTakeBack
         if (record.End == RollEnd.Completed) return SlotSet.Empty;
 
         throw new StageException(
-            "An earlier release of Quorum began a rollback and did not note its goal. "
-                + $"It came as far as {present.Names(wentBack)}.",
-            $"revert the change in the repository, then {Advice.Deploy}");
+            "An earlier release of Quorum began a rollback, but did not record the target revisions, so it cannot be resumed. "
+                + $"These slots were already rolled back: {present.Names(wentBack)}.",
+            $"revert the change in the repository, then run {Advice.Deploy}");
     }
 
     /// <summary>
-    /// A release noted the rejected revision as the way back. Only a rollback moves to a lower number.
+    /// Detects a rollback by an earlier Quorum release, which recorded the rejected revision as the previous one. Only a rollback moves a
+    /// slot to a lower revision number.
     /// </summary>
     private static bool IsOlder(string? revision, PreviousRevision? previous) =>
         previous is { Found: null } && NumberOf(revision) < NumberOf(previous.TaskDefinition);

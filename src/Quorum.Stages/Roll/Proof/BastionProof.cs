@@ -11,9 +11,9 @@ using Quorum.Smoke;
 namespace Quorum.Roll.Proof;
 
 /// <summary>
-/// Runs a proof's clients on the bastion (<c>proof.py</c>), because by RunCommand each write would take a second or
-/// two. It collects their log and replays it to the proof's own clients, and is their clock meanwhile: its time is that
-/// of the line being replayed.
+/// Runs the write proof's clients on the bastion (<c>proof.py</c>), because each write would take a second or two through RunCommand. This
+/// class collects their log and replays it into the local client objects. It also acts as the clock for those objects, and returns the time
+/// of the log line being replayed.
 /// </summary>
 /// <param name="endpoint">The load balancer; null without one.</param>
 internal sealed class BastionProof(
@@ -25,13 +25,13 @@ internal sealed class BastionProof(
     IClock clock) : IClock
 {
     /// <summary>
-    /// Each start has its own range of document numbers, because the log of an earlier one may be incomplete.
+    /// Each start of the clients gets its own range of document numbers, because an earlier log may not list all the numbers used.
     /// </summary>
     private const int NumbersPerStart = 10_000_000, MostStarts = 200;
 
     private const int LeaseSeconds = 180, AttemptSeconds = 10, ViewsPerSecond = 40;
 
-    /// <summary>The log of this much time fits into the output of one command.</summary>
+    /// <summary>This interval is short enough for the new log lines to fit into the output of one RunCommand call.</summary>
     private static readonly TimeSpan CollectEvery = TimeSpan.FromSeconds(15);
 
     private readonly Uri[] _nodes = endpoint is null ? [.. client.Nodes] : [.. client.Nodes, endpoint];
@@ -44,21 +44,19 @@ internal sealed class BastionProof(
 
     public Task Delay(TimeSpan time, CancellationToken cancellation) => clock.Delay(time, cancellation);
 
-    /// <summary>Ends the clients of a killed proof. They would create its indices again.</summary>
+    /// <summary>Stops the clients that an interrupted write proof left running, so that they do not recreate its indices.</summary>
     public static Task StopAbandonedAsync(ElasticsearchClient client, string run, CancellationToken cancellation) =>
         AskAsync(client, run, "abandon", [], cancellation);
 
-    /// <summary>Returns when the first write was acknowledged, or after some seconds without one.</summary>
-    /// <remarks>It cannot be cancelled: nobody would stop the clients.</remarks>
+    /// <summary>Starts the clients, and waits up to a few seconds for the first acknowledged write.</summary>
+    /// <remarks>This call cannot be cancelled, because that would leave the clients running.</remarks>
     public async Task StartAsync()
     {
         _first = await BeginAsync();
         Now = _began;
     }
 
-    /// <summary>
-    /// Collects until it is stopped. Clients that were lost with their bastion are started on the next one.
-    /// </summary>
+    /// <summary>Collects the clients' log until stopped. If the bastion is lost, the clients are restarted on the next bastion.</summary>
     public async Task FollowAsync(IReadOnlyList<ProofClient> clients, ProofWatcher watcher, CancellationToken stop)
     {
         var runs = Replay(_first, clients, watcher);
@@ -80,7 +78,7 @@ internal sealed class BastionProof(
             }
             catch (Exception lost) when (lost is ElasticsearchException or StageException)
             {
-                // The next collection brings the same lines. After the last one, the silence counts as a gap.
+                // The next collection fetches the missed lines. If this was the last collection, the time without a log counts as a gap.
                 if (isLast) Now = clock.Now;
             }
         }
@@ -129,7 +127,7 @@ internal sealed class BastionProof(
         int[] NodesFrom(int first) => [.. Enumerable.Range(first, count).Select(node => node % count)];
     }
 
-    // The job itself asks no node, so any node will do and none has to be found.
+    // This job sends no request to Elasticsearch, so it can be addressed to any node, even one that is down.
     private static Task<Collected> AskAsync(
         ElasticsearchClient client, string run, string what, JsonObject order, CancellationToken cancellation)
     {
@@ -164,17 +162,17 @@ internal sealed class BastionProof(
             }
         }
 
-        // A bastion that has never heard of the clients does not know their time.
+        // A bastion that never ran the clients reports no elapsed time, so use the local clock.
         Now = collected.Now > 0 ? _began + TimeSpan.FromMilliseconds(collected.Now) : clock.Now;
         return collected.Runs;
     }
 
     /// <param name="Now">Milliseconds since the clients began.</param>
-    /// <param name="Log">Whole lines of ASCII.</param>
+    /// <param name="Log">The new part of the log, as complete lines of ASCII.</param>
     private sealed record Collected(bool Runs, long Now, string Log);
 
     /// <param name="Number">The number of the document that was written.</param>
-    /// <param name="Text">Why it failed, the health, or a view that differs from the node's last one.</param>
+    /// <param name="Text">Depending on the kind of line: the error, the cluster health, or a node's changed view of the cluster.</param>
     private sealed record Line(
         string Kind, int Client, long At, int Node, int Status, int Number, string? Failure, string? Text)
     {

@@ -13,13 +13,15 @@ internal static class EveryCopy
     private const int IdsPerRead = 500, ReadsAtOnce = 8;
     private const string Green = "wait_for_status=green&wait_for_no_relocating_shards=true";
 
-    /// <summary>Time for which Elasticsearch is asked to wait at once, and between two questions.</summary>
+    /// <summary>The timeout of one blocking health request, and the pause between two requests.</summary>
     private static readonly TimeSpan Slice = TimeSpan.FromSeconds(10), Pause = TimeSpan.FromMilliseconds(200);
 
     /// <param name="Content">Id → document as JSON text; an id that the copy does not have is absent.</param>
     internal sealed record CopyContent(string NodeName, string NodeId, IReadOnlyDictionary<string, string> Content);
 
-    /// <summary>Refreshes the index and reads. A document missing from an answer is missing from that copy.</summary>
+    /// <summary>
+    /// Refreshes the index and reads the documents from each shard copy. A document missing from a result is missing from that copy.
+    /// </summary>
     internal static async Task<IReadOnlyList<CopyContent>> ReadAsync(
         ElasticsearchClient client, string index, IReadOnlyList<string> ids, CancellationToken cancellation)
     {
@@ -31,7 +33,9 @@ internal static class EveryCopy
         ElasticsearchClient client, string index, CancellationToken cancellation) =>
         [.. (await client.ShardsOfAsync([index], cancellation)).Where(copy => copy.Index == index && copy.Serves)];
 
-    /// <summary>Reads what was refreshed. Reads that go at once share a command of the bastion.</summary>
+    /// <summary>
+    /// Reads the documents without refreshing the index. Reads are sent concurrently, so that they can share a RunCommand call.
+    /// </summary>
     internal static async Task<IReadOnlyList<CopyContent>> ReadAsync(
         ElasticsearchClient client, IReadOnlyList<ShardCopy> copies, IReadOnlyList<string> ids, CancellationToken cancellation)
     {
@@ -50,8 +54,10 @@ internal static class EveryCopy
         }
     }
 
-    /// <summary>A replica that waits for its turn behind other recoveries is waited for as long as those copy bytes.</summary>
-    /// <param name="orQueued">A replica that is on its way, or only waits for its turn, is not waited for.</param>
+    /// <summary>
+    /// Waits until the index is green. If its replica is queued behind other recoveries, the wait is extended while they make progress.
+    /// </summary>
+    /// <param name="orQueued">If true, it is enough that the replica is recovering or is queued for recovery.</param>
     /// <returns>False when the index is not green within the time.</returns>
     internal static async Task<bool> GreenAsync(
         ElasticsearchClient client, string index, TimeSpan within, IClock clock, CancellationToken cancellation, bool orQueued = false)
@@ -73,7 +79,7 @@ internal static class EveryCopy
             }
             catch (ElasticsearchException failure)
             {
-                // There may be no master or no node for a moment: ask again until the limit.
+                // The master or the node may be briefly unavailable, so retry until the time limit.
                 last = failure;
             }
         }

@@ -72,7 +72,7 @@ public sealed record ProofResult(DateTimeOffset Started, DateTimeOffset Ended, i
             var health = RedSeconds > 0 ? $"RED FOR {RedSeconds:0.0} s{where}"
                 : RedMoments.Count > 0 ? $"RED FOR A MOMENT{where}"
                 : NotRed;
-            var unwatched = UnwatchedSeconds > 0 ? $"NOT WATCHED FOR {UnwatchedSeconds:0} s; otherwise " : "";
+            var unwatched = UnwatchedSeconds > 0 ? $"HEALTH UNKNOWN FOR {UnwatchedSeconds:0} s; otherwise " : "";
             var gap = LongestReadGap > LongestWriteGap ? LongestReadGap : LongestWriteGap;
             return string.Create(
                 CultureInfo.InvariantCulture,
@@ -92,7 +92,7 @@ public sealed record ProofResult(DateTimeOffset Started, DateTimeOffset Ended, i
     {
         get
         {
-            if (!IsReadBack) return ", not read back";
+            if (!IsReadBack) return " were not verified, because the run stopped before it could read them back";
 
             var lost = Lost.Count == 0 ? "none is lost" : $"{Lost.Count} LOST";
             var differing = Disagreements is [] ? "all copies agree" : $"{Disagreements.Count} DIFFER between copies";
@@ -104,7 +104,7 @@ public sealed record ProofResult(DateTimeOffset Started, DateTimeOffset Ended, i
     {
         get
         {
-            var unknown = Unknown == 0 ? "" : $"; {Words.Count(Unknown, "other write")} got no clear answer";
+            var unknown = Unknown == 0 ? "" : $"; {Words.Count(Unknown, "other write")} had an unknown outcome";
             var failed = Failed == 0 ? "" : $"; the cluster refused {Words.Count(Failed, "other write")}";
             return unknown + failed;
         }
@@ -129,7 +129,7 @@ public sealed record TriedRequests(int Answered, int Failed, string? FirstFailur
     public override string ToString()
     {
         var first = Failed > 0 ? $" (first: {FirstFailure})" : "";
-        var stored = Conflicts > 0 ? $"; {Conflicts} of them got 409 for a write that was stored" : "";
+        var stored = Conflicts > 0 ? $"; {Conflicts} of them got 409 because the document was already stored" : "";
         return $", {Failed} of {Answered + Failed} requests through the load balancer failed{first}{stored}";
     }
 }

@@ -12,7 +12,7 @@ internal static class TestIndex
 {
     private const string ExcludedNames = "index.routing.allocation.exclude._name";
 
-    /// <summary>Elasticsearch itself waits this long for the primary before it answers the creation.</summary>
+    /// <summary>The same time that Elasticsearch's create index API waits for the primary to start.</summary>
     private static readonly TimeSpan PrimaryLimit = TimeSpan.FromSeconds(30);
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
@@ -32,7 +32,7 @@ internal static class TestIndex
         }
         catch (ElasticsearchException repeated) when (repeated.Type == "resource_already_exists_exception")
         {
-            // The request was repeated, and its first attempt created the index. This answer has not waited for the primary.
+            // The request was retried, and its first attempt created the index. The primary may not have started yet, so wait for it.
             var wait = new Wait($"the primary of {index}", PrimaryLimit, Pause, client.Clock);
             await wait.UntilAsync(async () => await EveryCopy.CopiesAsync(client, index, cancellation) is not [], cancellation);
         }
@@ -44,9 +44,8 @@ internal static class TestIndex
     }
 
     /// <summary>
-    /// Returns the names of the nodes that are newer than all nodes of the other zones. Elasticsearch puts no replica
-    /// on a node that is older than the primary's. So with its primary on one of these, a new index would never become
-    /// green.
+    /// Returns the nodes that run a newer version than all nodes in the other zones. An index with its primary on such a node would never
+    /// become green, because Elasticsearch does not allocate a replica to a node with an older version.
     /// </summary>
     public static IReadOnlyList<string> TooNewForPrimary(IReadOnlyList<NodeInfo> nodes)
     {

@@ -150,7 +150,7 @@ public sealed partial class WriterProof : IAsyncDisposable
                 if (!await EveryCopy.GreenAsync(_client, index, _options.GreenWithin, _clock, cancellation))
                     throw new StageException(
                         $"{index} was not green within {_options.GreenWithin.TotalSeconds:0} s, so its copies cannot be compared.",
-                        "GET /_cluster/allocation/explain says why; the index is kept");
+                        "the index is kept; to see the cause, request GET /_cluster/allocation/explain");
                 var entries = _writers.SelectMany(writer => writer.Entries).Where(entry => entry.Index == index).ToList();
                 var read = await EveryCopy.ReadAsync(_client, index, [.. entries.Select(entry => entry.Id)], cancellation);
                 copies += read.Count;
@@ -160,8 +160,8 @@ public sealed partial class WriterProof : IAsyncDisposable
         catch (ElasticsearchException e)
         {
             throw new StageException(
-                $"The proof's documents could not be read back: {e.Message}",
-                $"The indices {string.Join(", ", _indices)} are kept; read them when the cluster answers",
+                $"The write proof's documents could not be read back: {e.Message}",
+                $"The indices {string.Join(", ", _indices)} are kept; read them when the cluster responds again",
                 e);
         }
         catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
@@ -212,7 +212,7 @@ public sealed partial class WriterProof : IAsyncDisposable
             if (!await EveryCopy.GreenAsync(_client, index, _options.GreenWithin, _clock, cancellation, _options.MayBeginYellow))
                 throw new StageException(
                     $"The index of the write proof, {index}, was not green within {_options.GreenWithin.TotalSeconds:0} s.",
-                    "GET /_cluster/allocation/explain says why");
+                    "to see the cause, request GET /_cluster/allocation/explain");
         }
         var zones = nodes.ExceptBy(_options.Leaving, node => node.Name)
             .ToDictionary(node => node.Name, node => node.Zone ?? "", StringComparer.Ordinal);
