@@ -17,10 +17,10 @@ using Quorum.Verification;
 
 namespace Quorum.Roll;
 
-/// <summary>Applies <c>infra/</c> behind its guards. The caller holds the cluster's lock.</summary>
+/// <summary>Updates the Pulumi stack from <c>infra/</c> if its guards pass. The caller must hold the cluster's lock.</summary>
 internal sealed class StackUpdate(StageContext context, IProgress<StageProgress> progress)
 {
-    /// <summary>The update brings this checkout's settings, and is not a step that follows from an earlier one.</summary>
+    /// <summary>True if the update deploys this checkout's settings. False for a follow-up to an earlier update.</summary>
     public bool IsOfADeployment { get; init; }
 
     public async Task<ProvisionResult> RunAsync(SlotGuard guard, StackKeeping keep, CancellationToken cancellation)
@@ -61,7 +61,7 @@ internal sealed class StackUpdate(StageContext context, IProgress<StageProgress>
             }
             catch (StackException failure) when (held.TryAdd(failure))
             {
-                progress.Report(new(settings.Profile, "going on without the volumes that EBS refuses to change"));
+                progress.Report(new(settings.Profile, "continuing without the volume changes that EBS refuses"));
                 return await UpdateAsync();
             }
         }
@@ -79,7 +79,9 @@ internal sealed class StackUpdate(StageContext context, IProgress<StageProgress>
     public static string Describe(StackPlan plan)
     {
         var kinds = plan.Changes.GroupBy(change => change.Change).Select(group => $"{group.Key} {group.Count()}");
-        return plan.Changes.Count == 0 ? "would save new outputs or protections" : $"would {Words.List(kinds)} of the resources";
+        return plan.Changes.Count == 0
+            ? "would only update the stack's outputs or resource protection"
+            : $"would {Words.List(kinds)} of the resources";
     }
 
     /// <exception cref="StageException">A guard would stop the update.</exception>
@@ -112,8 +114,8 @@ internal sealed class StackUpdate(StageContext context, IProgress<StageProgress>
     };
 
     /// <summary>
-    /// New tags change the snapshot bucket, which even a destroyed cluster has. This comes before the update, so that
-    /// the run after an interrupted one still sees that change.
+    /// Applies new tags to the resources outside the stack. New tags are detected as a planned update of the snapshot bucket, which exists
+    /// even after Destroy. Retagging runs before the stack update, so that a retry still finds the bucket in its plan.
     /// </summary>
     private async Task RetagAsync(IReadOnlyCollection<PlannedStep> plan, CancellationToken cancellation)
     {
@@ -126,7 +128,8 @@ internal sealed class StackUpdate(StageContext context, IProgress<StageProgress>
 
     private async Task BeforeUpdateAsync(IReadOnlyCollection<PlannedStep> plan, CancellationToken cancellation)
     {
-        // The engine uses no client of ours. It may still meet a lock, so nothing lasts yet.
+        // Pulumi does not use Quorum's AWS clients, so the change is announced here. It only counts as preparation, because Pulumi may
+        // still find the stack locked.
         await context.Aws.Changes.AnnounceAsync(Change.Prepares);
         if (IsOfADeployment) await context.Deployed.NoteStackAsync(context.Wanted.Stack, isDone: false, cancellation);
         await RetagAsync(plan, cancellation);
@@ -139,7 +142,7 @@ internal sealed class StackUpdate(StageContext context, IProgress<StageProgress>
         }
         else if (plan.Any(step => step is { Operation: OperationType.Delete or OperationType.Replace, Name: KibanaBalancer.TargetsName }))
         {
-            progress.Report(new("kibana", "leaving its load balancer"));
+            progress.Report(new("kibana", "detaching from its load balancer"));
             await service.LeaveAsync(KibanaBalancer.AwsName(context.Settings.Infra), cancellation);
         }
 

@@ -7,8 +7,8 @@ using Quorum.Running;
 namespace Quorum.Roll;
 
 /// <summary>
-/// Starts each stopped slot with the revision that its service has. It applies nothing of the checkout, and leaves the
-/// last roll's record alone. It needs only ECS, so it also works while the cluster has no master or has lost a shard.
+/// Starts each stopped slot with its service's current revision. The command deploys nothing from the checkout and does not change the last
+/// roll's record. It needs only ECS, so it also works while the cluster has no master or has lost a shard.
 /// </summary>
 internal sealed record StartSlotsCommand : Command
 {
@@ -16,7 +16,7 @@ internal sealed record StartSlotsCommand : Command
 
     public override Effect Effect => Effect.ChangesCluster;
 
-    /// <summary>ECS keeps trying to start a slot that has failed, and Status says why it fails.</summary>
+    /// <summary>Returns false, because ECS keeps trying to start a failed slot by itself. Status reports why the slot fails.</summary>
     public override Task<bool> LeavesWorkAsync(CommandRun run, Exception failure) => Task.FromResult(false);
 
     public override async Task<StageOutcome> RunAsync(CommandRun run)
@@ -28,7 +28,7 @@ internal sealed record StartSlotsCommand : Command
 
         var outcome = stopped.IsEmpty
             ? StageOutcome.Unchanged(Name, NoneStopped)
-            : StageOutcome.Changed(Name, $"started {cluster.PresentGoal.Names(stopped)} with what is deployed");
+            : StageOutcome.Changed(Name, $"started {cluster.PresentGoal.Names(stopped)} with the deployed revision");
         var hasStarted = !stopped.IsEmpty || run.Work.Resumed is not null;
         if (hasStarted) outcome = await new SynonymReload(cluster).AddToAsync(outcome, run.Cancellation);
         return outcome.Advising(Advice.Status);
@@ -40,6 +40,6 @@ internal sealed record StartSlotsCommand : Command
         var stopped = await new SlotPower(run, cluster).StoppedAsync();
         return stopped.IsEmpty
             ? StageOutcome.Unchanged(Name, NoneStopped)
-            : StageOutcome.Planned(Name, $"would start {cluster.PresentGoal.Names(stopped)} with what is deployed");
+            : StageOutcome.Planned(Name, $"would start {cluster.PresentGoal.Names(stopped)} with the deployed revision");
     }
 }

@@ -9,17 +9,17 @@ using Quorum.Snapshots;
 namespace Quorum.Roll;
 
 /// <summary>
-/// The way back of a version change: an older Elasticsearch must never get a data path that a newer one has opened, so there is a snapshot
-/// first.
+/// Takes a snapshot before an upgrade. Restoring it is the only way to revert the upgrade, because an older Elasticsearch must never get a
+/// data path that a newer version has opened.
 /// </summary>
 internal sealed class UpgradeSnapshot(StageContext context, ProvisionedCluster cluster)
 {
     private const string Fact = "Snapshot before the upgrade";
 
-    /// <summary>An upgrade that was interrupted before its first restart need not take another snapshot for this long.</summary>
+    /// <summary>How long the snapshot is reused if the upgrade was interrupted before it restarted any node.</summary>
     private static readonly TimeSpan Life = TimeSpan.FromHours(24);
 
-    /// <returns>For the stage's outcome; empty when the version does not change.</returns>
+    /// <returns>The facts for the stage's outcome. The list is empty if the version does not change.</returns>
     /// <exception cref="StageException">There is no snapshot, and none could be taken.</exception>
     public async Task<IReadOnlyList<KeyValuePair<string, string>>> TakeAsync(
         IProgress<StageProgress> progress,
@@ -28,13 +28,13 @@ internal sealed class UpgradeSnapshot(StageContext context, ProvisionedCluster c
         var wanted = context.Settings.ElasticsearchVersion;
         var running = await context.DeployedImages.VersionsAsync(cancellation);
         if (running.All(version => version == wanted)) return [];
-        if (context.Settings.SkipRules.Contains(SkippableRules.SnapshotBeforeUpgrade)) return [new(Fact, "none, left out by name")];
+        if (context.Settings.SkipRules.Contains(SkippableRules.SnapshotBeforeUpgrade)) return [new(Fact, "skipped with --skip-rules")];
 
         var snapshots = await cluster.SnapshotsAsync(ClusterUse.Deploy, cancellation);
         var why = $"before-{wanted}";
         var newest = await snapshots.NewestHeadAsync(cancellation);
 
-        // Once a slot has the new version, the old one cannot restore a later snapshot. So the first one stands at any age.
+        // Once a slot is upgraded, the old version cannot restore new snapshots. The pre-upgrade snapshot is then reused at any age.
         var hasBegun = running.Contains(wanted);
         if (newest is not null && hasBegun) newest = await snapshots.NewestForAsync(why, cancellation);
         if (newest is not null && ClusterSnapshots.IsFor(why, newest.Snapshot) && (hasBegun || context.Clock.Now - newest.Ended < Life))
@@ -50,14 +50,18 @@ internal sealed class UpgradeSnapshot(StageContext context, ProvisionedCluster c
         catch (StageException none)
         {
             throw new StageException(
-                $"{string.Join(" and ", running)} → {wanted} has no way back without a snapshot, and there is none. {none.Message}",
-                $"{none.Remedy}; or go without a way back: "
+                $"The upgrade from {string.Join(" and ", running)} to {wanted} can only be reverted with a snapshot, "
+                    + $"and no snapshot could be taken. {none.Message}",
+                $"{none.Remedy}; or upgrade without being able to revert: "
                     + Advice.Again.With("--skip-rules", SkippableRules.SnapshotBeforeUpgrade),
                 none);
         }
     }
 
-    /// <summary>The global state brings every feature state with it. That of Kibana is the only way back from its migration.</summary>
+    /// <summary>
+    /// Reports whether the snapshot contains Kibana's feature state, which is needed to revert Kibana's migration. A snapshot of the global
+    /// state includes all feature states.
+    /// </summary>
     private async Task<string> FeaturesAsync(SnapshotInfo taken, CancellationToken cancellation)
     {
         var client = await cluster.ClientAsync(ClusterUse.Deploy, cancellation);

@@ -9,7 +9,9 @@ using Quorum.Stack.Graph;
 
 namespace Quorum.Roll;
 
-/// <summary>Takes its volume from a slot that cannot use it, and keeps the volume. <c>ProvisionInfra</c> then makes a new one.</summary>
+/// <summary>
+/// Removes an unusable volume from its slot without deleting the volume. <c>ProvisionInfra</c> then creates a new volume.
+/// </summary>
 internal sealed class VolumeReplacement(CommandRun run, ProvisionedCluster cluster, int slot, bool isConfirmed)
 {
     private const string Rights = "ec2:CreateTags, ec2:DeleteTags, ec2:TerminateInstances, ssm:PutParameter";
@@ -20,16 +22,16 @@ internal sealed class VolumeReplacement(CommandRun run, ProvisionedCluster clust
     {
         await RequireSafeAsync();
         var volumes = Words.List(await VolumesAsync());
-        return StageOutcome.Planned(stage, $"would take {volumes} from {Slot} and keep it, and end the slot's instance");
+        return StageOutcome.Planned(stage, $"would remove {volumes} from {Slot}, keep the volume, and terminate the slot's instance");
     });
 
     public Task<StageOutcome> RunAsync(string stage) => AwsFailures.Explain(Failure, Rights, async () =>
     {
-        // A resumed run must leave the volume alone that the slot has got since.
+        // A resumed run must not remove a new volume that the slot received after the interruption.
         var present = await VolumesAsync();
         var volumes = present.FindAll(volume => run.Work.Resumed?.Goal?.Contains(volume, StringComparison.Ordinal) ?? true);
-        Remedy next = $"{Advice.ProvisionInfra} makes the new volume, and {Slot} then starts on it";
-        if (volumes.Count == 0) return StageOutcome.Unchanged(stage, $"{Slot} has given its volume up already").Advising(next);
+        Remedy next = $"to create the new volume and start {Slot} on it, run {Advice.ProvisionInfra}";
+        if (volumes.Count == 0) return StageOutcome.Unchanged(stage, $"the old volume was already removed from {Slot}").Advising(next);
 
         await RequireSafeAsync();
         await run.Work.AimAsync(string.Join('+', volumes));
@@ -39,11 +41,12 @@ internal sealed class VolumeReplacement(CommandRun run, ProvisionedCluster clust
         var replaced = new ReplacedVolumes(() => run.Context.Aws.Ec2, run.Settings);
         foreach (var volume in volumes) await replaced.MarkAsync(volume, Slot, run.Cancellation);
 
-        var summary = $"{Slot} has given up {Words.List(volumes)}, which is kept with the tag {ReplacedVolumes.Tag}";
-        return StageOutcome.Changed(stage, summary).Advising(next).Advising("that volume is billed until you delete it in the EC2 console");
+        var summary = $"removed {Words.List(volumes)} from {Slot}; the volume is kept with the tag {ReplacedVolumes.Tag}";
+        return StageOutcome.Changed(stage, summary).Advising(next)
+            .Advising("the old volume is billed until you delete it in the EC2 console");
     });
 
-    private string Failure => $"{Slot} could not give its volume up";
+    private string Failure => $"The volume could not be removed from slot {Slot}";
 
     private async Task RequireSafeAsync()
     {
@@ -56,8 +59,9 @@ internal sealed class VolumeReplacement(CommandRun run, ProvisionedCluster clust
 
         var confirmed = run.Settings.Consent.Confirming;
         throw new StageException(
-            $"{Slot} keeps its volume: {why}.",
-            $"first try to repair the volume: {Advice.Docs("slot-lost")}\nto go on without its data, which is kept: {confirmed}");
+            $"The volume of {Slot} was not replaced: {why}.",
+            $"first try to repair the volume: {Advice.Docs("slot-lost")}\n"
+                + $"to continue with an empty volume (the old volume is kept): {confirmed}");
     }
 
     private async Task<List<string>> VolumesAsync()
@@ -66,7 +70,9 @@ internal sealed class VolumeReplacement(CommandRun run, ProvisionedCluster clust
         return [.. all.Where(volume => volume.Tags.Value(TaggedInstances.SlotTag) == Slot).Select(volume => volume.VolumeId)];
     }
 
-    /// <summary>The rule same-node of an unfinished roll must not expect the former node.</summary>
+    /// <summary>
+    /// Removes the slot's node from the roll record, so that the same-node rule of an unfinished roll accepts a new node.
+    /// </summary>
     private async Task ForgetItsNodeAsync()
     {
         var (store, present) = (cluster.Site.Store, cluster.PresentGoal);
@@ -74,7 +80,7 @@ internal sealed class VolumeReplacement(CommandRun run, ProvisionedCluster clust
             await store.WriteRecordAsync(present, record.WithoutNodeOf(slot), run.Cancellation);
     }
 
-    /// <summary>An instance keeps the volume that it has found once.</summary>
+    /// <summary>Terminates the slot's instance, because a running instance never switches to another volume.</summary>
     private async Task EndItsInstanceAsync()
     {
         var port = new SilentInstances(run.Context).After(cluster.Site.Instances);

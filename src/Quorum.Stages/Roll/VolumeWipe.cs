@@ -34,7 +34,7 @@ internal sealed class VolumeWipe(IAmazonECS ecs, string cluster, IClock clock)
 
     private readonly EcsClusterReader _cluster = new(ecs, cluster);
 
-    /// <summary>True while a task of an earlier run, or an image pull, has not ended.</summary>
+    /// <summary>Returns true while an earlier wipe task or an image pull is still running.</summary>
     public async Task<bool> IsUnderWayAsync(string clusterName, CancellationToken cancellation)
     {
         var tasks = await _cluster.TasksAsync([DesiredStatus.RUNNING], cancellation);
@@ -43,12 +43,12 @@ internal sealed class VolumeWipe(IAmazonECS ecs, string cluster, IClock clock)
 
     /// <param name="instance">EC2 id of the slot's instance.</param>
     /// <param name="revision">A task definition of the slot. Its image runs the script.</param>
-    /// <exception cref="StageException">The volume may not be empty.</exception>
+    /// <exception cref="StageException">The wipe failed, so the volume might still contain data.</exception>
     public async Task RunAsync(
         string clusterName, string slot, string instance, string revision, CancellationToken cancellation)
     {
         var own = await _cluster.DefinitionAsync(revision, cancellation);
-        if (own is null) throw Failed($"{revision} does not exist any more");
+        if (own is null) throw Failed($"task definition {revision} does not exist any more");
 
         var wanted = WipeDefinition(clusterName, slot, own);
         var wipe = await new TaskDefinitions(ecs, _cluster).RegisterAsync(wanted, cancellation);
@@ -60,12 +60,12 @@ internal sealed class VolumeWipe(IAmazonECS ecs, string cluster, IClock clock)
         var tasks = new InstanceTasks(ecs, cluster, clock) { What = $"the volume of {slot} to be emptied" };
         var ends = await tasks.RunAsync(wipe, targets, Limit, cancellation);
 
-        if (ends is not [var end]) throw Failed($"{instance} is gone");
+        if (ends is not [var end]) throw Failed($"instance {instance} is gone");
         if (end.End != InstanceTaskEnd.Done) throw Failed(end.Reason);
 
         StageException Failed(string why) => new(
             $"The volume of {slot} could not be emptied: {why}. The slot stays stopped.",
-            $"check that {instance} has the slot's own volume and that no container uses it, then {Advice.Again}");
+            $"check that the slot's own volume is attached to {instance} and that no container uses it, then {Advice.Again}");
     }
 
     private RegisterTaskDefinitionRequest WipeDefinition(string clusterName, string slot, TaskDefinition own)
@@ -93,6 +93,6 @@ internal sealed class VolumeWipe(IAmazonECS ecs, string cluster, IClock clock)
         };
     }
 
-    // The wipe shares the image pull's family, because the deploy role may start no other outside a service.
+    // The wipe uses the image pull's task definition family, the only family that the deploy role may start outside a service.
     private static string Family(string clusterName) => TaskDefinitionSpec.Family(clusterName, SlotSpec.ImagePull);
 }

@@ -7,19 +7,19 @@ namespace Quorum.Roll;
 /// <summary>Decides whether a slot's volume may be emptied, and what the slot runs afterwards.</summary>
 internal sealed record WipeDecision(Goal Present, int Slot)
 {
-    /// <param name="follows">The cluster whose master the slot's own node says it follows; null for none.</param>
+    /// <param name="follows">The cluster that the slot's node reports it has joined, or null if it has joined none.</param>
     /// <exception cref="StageException">The volume must not be emptied.</exception>
     public void RequireSafe(Observation seen, string? follows)
     {
         RequireNoMember(seen, follows);
         if (WhyItsDataMayBeNeeded(seen) is { } why)
         {
-            Remedy bringBack = $"bring it back on its data with {Advice.Deploy}\nor give those indices up: {Advice.Docs("red")}";
+            Remedy bringBack = $"restart the slot with its data: {Advice.Deploy}\nor give up the affected indices: {Advice.Docs("red")}";
             throw Refused(why, IsOurCluster(seen) ? bringBack : ShowSlots);
         }
 
         if (seen.Ecs.Slots[Slot] is not { Exists: true, ReadyInstance: not null })
-            throw Refused("it has no service, or not exactly one instance that is ready", ShowSlots);
+            throw Refused("the slot needs an ECS service and exactly one ready instance", ShowSlots);
     }
 
     /// <inheritdoc cref="RequireSafe"/>
@@ -36,20 +36,20 @@ internal sealed record WipeDecision(Goal Present, int Slot)
     public string? WhyItsDataMayBeNeeded(Observation seen)
     {
         var cluster = seen.Cluster;
-        if (cluster.Unread is not null) return $"it may hold a shard's only copy, and the cluster cannot tell: {cluster.Unread}";
-        if (!IsOurCluster(seen)) return "the nodes that answer are not of the deployed cluster";
+        if (cluster.Unread is not null) return $"it may hold a shard's only copy, and the cluster could not be queried: {cluster.Unread}";
+        if (!IsOurCluster(seen)) return "the nodes that respond do not belong to the deployed cluster";
 
         var onlyHere = cluster.Shards.Where(shard => !shard.IsMounted && !shard.HasStartedOutside(SlotSet.Of(Slot))).ToList();
         return onlyHere.Count == 0 ? null : $"it may hold the only copy of {RestoreSelection.Listed(onlyHere.Select(shard => $"{shard}"))}";
     }
 
-    private static Remedy ShowSlots => $"{Advice.Status} shows the slots";
+    private static Remedy ShowSlots => $"check the slots with {Advice.Status}";
 
     private static bool IsOurCluster(Observation seen) => seen.Cluster.Unread is null && seen.Cluster.ClusterUuid == seen.Bootstrapped;
 
     /// <summary>
-    /// Returns the goal after the wipe. The slot gets what it ran before an unfinished roll, unless a node is newer
-    /// than that, because shard copies never move to an older version.
+    /// Returns the goal after the wipe. If a roll is unfinished, the slot gets the revision that it ran before that roll. This does not
+    /// apply once any node runs a newer version, because shard copies never move to an older version.
     /// </summary>
     public Goal GoalOf(Observation seen, RollRecord? record)
     {

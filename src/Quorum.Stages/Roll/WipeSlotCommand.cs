@@ -12,8 +12,8 @@ namespace Quorum.Roll;
 /// Empties the volume of a slot that cannot join, and starts it as a new node, which gets its copies from the others.
 /// It refuses unless every shard has a started copy elsewhere. No option overrides that.
 /// </summary>
-/// <param name="NewVolume">Gives the slot another volume instead, and keeps this one as it is.</param>
-/// <param name="Confirm">The cluster's name. It allows another volume although this one may have a shard's only copy.</param>
+/// <param name="NewVolume">Gives the slot a new volume instead of wiping, and keeps the old volume unchanged.</param>
+/// <param name="Confirm">The cluster's name. It allows replacing a volume that may hold a shard's only copy.</param>
 internal sealed record WipeSlotCommand(string? SlotToWipe, bool NewVolume = false, string? Confirm = null) : Command
 {
     /// <summary>This goal is recorded once the volume is empty.</summary>
@@ -27,7 +27,7 @@ internal sealed record WipeSlotCommand(string? SlotToWipe, bool NewVolume = fals
 
     public override string Example => "--slot-to-wipe es-a1";
 
-    // The name itself is checked later. Only the stack knows all names, because it also has the slots that are leaving.
+    // The slot name is validated later against the stack, because the settings omit slots that are being removed.
     public override void Check()
     {
         if (SlotToWipe is null)
@@ -52,9 +52,9 @@ internal sealed record WipeSlotCommand(string? SlotToWipe, bool NewVolume = fals
 
         var version = $"{SlotIn(goal).Version}";
         var configured = run.Settings.ElasticsearchVersion;
-        Remedy remedy = $"{Advice.Deploy} continues a roll that has halted";
+        Remedy remedy = $"if a roll has halted, resume it with {Advice.Deploy}";
         if (version != configured)
-            remedy = $"the next Deploy tries {configured} again: fix the cause, or configure {version}";
+            remedy = $"the next Deploy retries version {configured}: fix the cause of the failure first, or configure version {version}";
 
         var summary = isEmptied
             ? $"{SlotToWipe} was emptied and has joined with {version}; the cluster is green"
@@ -92,7 +92,7 @@ internal sealed record WipeSlotCommand(string? SlotToWipe, bool NewVolume = fals
         goal ??= await EmptyAsync(run, cluster, slot, record);
         if (record is null) return (goal, isEmptied);
 
-        // The rule same-node must not expect the former node. A rollback that failed on the former data must not go on.
+        // The same-node rule must not expect the previous node, and a rollback that failed on the wiped data must not resume.
         record = record.WithoutNodeOf(slot);
         if (RollRecords.GoesOn(record, goal)) record = record.TurnForward();
         await cluster.Site.Store.WriteRecordAsync(present, record, run.Cancellation);
@@ -100,8 +100,8 @@ internal sealed record WipeSlotCommand(string? SlotToWipe, bool NewVolume = fals
     }
 
     /// <summary>
-    /// Returns a goal that leaves the slot as it is, when it has joined since an interrupted run. That run's work is
-    /// done then, and a member is never wiped. Returns null when there is still a volume to empty.
+    /// Returns a goal that leaves the slot unchanged if its node has joined the cluster since an interrupted run, because a cluster member
+    /// is never wiped. Returns null if the volume must still be emptied.
     /// </summary>
     private static async Task<Goal?> GoalIfJoinedAsync(CommandRun run, ProvisionedCluster cluster, int slot)
     {
@@ -138,15 +138,15 @@ internal sealed record WipeSlotCommand(string? SlotToWipe, bool NewVolume = fals
         run.Progress.Report(new(SlotToWipe!, "stopping"));
         await cluster.Site.Ecs.StopAsync(slot, run.Cancellation);
 
-        // ECS may not show a task yet that it started just before.
+        // ECS may not yet list a task that it has only just started.
         await run.Context.Clock.Delay(policy.StaleReadWindow, run.Cancellation);
 
         var limit = policy.StopTimeout + policy.StopGrace;
-        var wait = new Wait($"the task of {SlotToWipe} to end", limit, policy.Poll.Longest, run.Context.Clock);
+        var wait = new Wait($"the task of {SlotToWipe} to stop", limit, policy.Poll.Longest, run.Context.Clock);
         if (await wait.UntilAsync(IsIdleAsync, run.Cancellation)) return;
 
         var decision = new WipeDecision(present, slot);
-        throw decision.Refused("a task that may use its volume does not end", $"when it has ended: {Advice.Again}");
+        throw decision.Refused("a task that may be using its volume has not stopped", $"when the task has stopped: {Advice.Again}");
 
         async Task<bool> IsIdleAsync()
         {

@@ -15,16 +15,17 @@ using Quorum.Status;
 namespace Quorum.Rotation;
 
 /// <summary>
-/// Gives the cluster new passwords, and then new certificates of a new CA in three rolls. After an interruption the
-/// next run goes to the same <see cref="RotationGoal"/>.
+/// Rotates the cluster's passwords, and then installs certificates from a new CA in three rolls. After an interruption, the next run
+/// resumes with the same <see cref="RotationGoal"/>.
 /// </summary>
 internal sealed record RotateSecretsCommand : Command
 {
-    private const string EarlierPasswords = "the passwords are from this rotation's first run; if one has leaked since, rotate once more";
+    private const string EarlierPasswords =
+        "the passwords were changed in this rotation's first run, not in this run; if a password has leaked since then, rotate once more";
 
     public override Effect Effect => Effect.ChangesCluster;
 
-    /// <summary>A roll that went back by itself has taken back neither the passwords nor the new CA.</summary>
+    /// <summary>Returns true, because an automatic rollback reverts neither the new passwords nor the new CA.</summary>
     public override Task<bool> LeavesWorkAsync(CommandRun run, Exception failure) => Task.FromResult(true);
 
     public override async Task<StageOutcome> RunAsync(CommandRun run)
@@ -54,11 +55,11 @@ internal sealed record RotateSecretsCommand : Command
 
         var (until, lastRoll) = await RotateCertificatesAsync(run, cluster, image, version);
 
-        // Whoever read the former users' passwords has had at least a roll's time to finish.
+        // Runs that still use the previous passwords have had at least the duration of a roll to finish.
         await RetireAsync(run, cluster, users);
 
         var outcome = until is null ? WaitsForClients(rotated, cluster) : Finished(rotated, until.Value);
-        if (kibana is not null) outcome = outcome.With("Kibana", "a new service token; its encryption keys stay");
+        if (kibana is not null) outcome = outcome.With("Kibana", "a new service token; its encryption keys are unchanged");
         if (hasPasswords) outcome = outcome.Warn(EarlierPasswords);
         if (until is not null) outcome = WithOtherClients(outcome, run);
 
@@ -75,25 +76,25 @@ internal sealed record RotateSecretsCommand : Command
         const string lastRoll = "roll to trust only the new CA";
         var certificates = state.Step switch
         {
-            null => $"make a new CA, roll to trust both, roll to new certificates, {lastRoll}",
+            null => $"create a new CA, roll to trust both CAs, roll to new certificates, {lastRoll}",
             RotationStep.Trust => $"resume: finish the roll to trust both CAs, roll to new certificates, {lastRoll}",
             RotationStep.Certificates => $"resume: finish the roll to new certificates, {lastRoll}",
             _ => $"resume: finish the {lastRoll}",
         };
         var users = $"{LoginReader.Superuser} and {Words.List(ClusterRoles.All.Select(each => each.Role.Name))}";
         var passwords = RotationGoal.GoesOnAfterClients(state, run.Settings.ClientsRestarted)
-            ? "keep the passwords of this rotation"
+            ? "keep the passwords that this rotation has already set"
             : $"give new passwords to {users}";
-        var summary = $"would {passwords}; would {certificates}; would drop the former users";
+        var summary = $"would {passwords}; would {certificates}; would delete the previous users";
         return StageOutcome.Planned(Name, summary);
     }
 
     private static async Task<TlsState> StateAsync(ProvisionedCluster cluster, CancellationToken cancellation) =>
         await cluster.Secrets.Material.StateAsync(cancellation)
         ?? throw new StageException(
-            "This cluster has no certificates to rotate.", $"{Advice.Deploy} forms it, with them");
+            "This cluster has no certificates to rotate.", $"create the cluster and its certificates with {Advice.Deploy}");
 
-    /// <param name="replaced">The users that an interrupted run has put in use.</param>
+    /// <param name="replaced">The new users that an interrupted run has already activated.</param>
     private static async Task<string> RotatePasswordsAsync(
         CommandRun run, ProvisionedCluster cluster, ClusterUsers users, List<string> replaced)
     {
@@ -113,21 +114,24 @@ internal sealed record RotateSecretsCommand : Command
         if (cluster.Kibana is { } kibana) await kibana.RenewAsync(run.Progress, run.Cancellation);
     }
 
-    /// <summary>Ends a rotation that was interrupted after its last roll.</summary>
+    /// <summary>Finishes a rotation that was interrupted after its last roll.</summary>
     private async Task<StageOutcome> RetireAloneAsync(CommandRun run, ProvisionedCluster cluster, ClusterUsers users)
     {
         await RetireAsync(run, cluster, users);
         return WithOtherClients(StageOutcome
-            .Changed(Name, "finished the interrupted rotation: it had made all secrets, and the former users are gone")
-            .Warn("this run made no new secret; if one has leaked since, run it once more"), run);
+            .Changed(Name, "finished the interrupted rotation: all secrets were already rotated, and the previous users are now deleted")
+            .Warn("this run created no new secret; if a secret has leaked since the interrupted run, rotate once more"), run);
     }
 
-    /// <summary>A rotation waits only for applications whose logins are in SSM. It cannot know of a key that was made in Kibana.</summary>
+    /// <summary>
+    /// Adds the advice to restart other applications. A rotation waits only for applications whose logins are in SSM, and does not know
+    /// about API keys that were created in Kibana.
+    /// </summary>
     private static StageOutcome WithOtherClients(StageOutcome outcome, CommandRun run) => run.Settings.ClientsRestarted
         ? outcome
-        : outcome.Advising($"restart the applications that have a copy of the former ca-certificate, if there are any");
+        : outcome.Advising($"restart any applications that have a copy of the previous ca-certificate");
 
-    /// <returns>The end of the new certificates' life, or null while applications must restart first.</returns>
+    /// <returns>The expiry of the new certificates, or null if applications must restart first.</returns>
     private static async Task<(DateTimeOffset? Until, RolledCluster LastRoll)> RotateCertificatesAsync(
         CommandRun run, ProvisionedCluster cluster, PushedImage image, string version)
     {
@@ -160,17 +164,17 @@ internal sealed record RotateSecretsCommand : Command
 
     private StageOutcome Finished(string rotated, DateTimeOffset until) => StageOutcome.Changed(
         Name,
-        $"new passwords of {rotated}; new certificates until {until:yyyy-MM-dd}",
+        $"new passwords for {rotated}; new certificates valid until {until:yyyy-MM-dd}",
         ("Passwords", rotated),
         ("Rescue login", "new, on every node"),
-        ("Certificates", $"of a new CA, until {until:yyyy-MM-dd}"),
+        ("Certificates", $"issued by a new CA, valid until {until:yyyy-MM-dd}"),
         ("Former CA", "no node trusts it"),
         ("Rolls", "trust both CAs, new certificates, trust only the new CA"));
 
     private StageOutcome WaitsForClients(string rotated, ProvisionedCluster cluster) => StageOutcome
-        .Changed(Name, $"new passwords of {rotated}; the new CA is published", ("Passwords", rotated))
-        .Warn("the certificates are not renewed yet: running applications know only the old CA")
+        .Changed(Name, $"new passwords for {rotated}; the new CA is published", ("Passwords", rotated))
+        .Warn("the certificates are not renewed yet: running applications trust only the old CA")
         .Warn($"an application must load every certificate in {cluster.Secrets.Names.TrustedCas}, not only the first")
-        .Warn($"a pinned fingerprint will stop working; for each of Elastic's clients, see {Advice.Docs("clients")}")
+        .Warn($"clients that pin the CA's fingerprint will stop working; for instructions for each client, see {Advice.Docs("clients")}")
         .Advising($"restart the applications, then {Advice.RotateSecrets.With("--clients-restarted")}");
 }

@@ -4,12 +4,15 @@ using Quorum.Secrets;
 
 namespace Quorum.Rotation;
 
-/// <summary>Says where a rotation goes, so that a later run neither repeats a part of it nor begins another.</summary>
-/// <param name="Certificates">The generation that the slots' certificates have in the end.</param>
-/// <param name="FormerUsers">Quorum's users that were in use when it began. Each is replaced by its twin.</param>
+/// <summary>
+/// The target state of a rotation. It is recorded so that a resumed run neither repeats a step nor starts a new rotation.
+/// </summary>
+/// <param name="Certificates">The generation of the slots' certificates after the rotation.</param>
+/// <param name="FormerUsers">Quorum's users that were active when the rotation began. Each is replaced by the alternate user of the same
+/// role.</param>
 internal sealed record RotationGoal(int Certificates, IReadOnlyList<string> FormerUsers)
 {
-    /// <summary>Returns the goal of a rotation that begins now, or that goes on without a record.</summary>
+    /// <summary>Returns the goal for a new rotation, or for a rotation that resumes without a record.</summary>
     public static RotationGoal From(TlsState state, IReadOnlyList<string> users, bool clientsRestarted)
     {
         if (GoesOnAfterClients(state, clientsRestarted)) users = [];
@@ -18,10 +21,13 @@ internal sealed record RotationGoal(int Certificates, IReadOnlyList<string> Form
         return new(isIssued ? state.Certificates : state.Certificates + 1, users);
     }
 
-    /// <summary>A rotation that has stopped for the clients has changed the passwords before, and replaces no more users.</summary>
+    /// <summary>
+    /// Returns true if the rotation resumes after pausing for clients to restart. Its passwords are then already changed, so it replaces no
+    /// more users.
+    /// </summary>
     public static bool GoesOnAfterClients(TlsState state, bool clientsRestarted) => clientsRestarted && state.Step is not null;
 
-    /// <returns>Null unless <see cref="ToString"/> has written the text.</returns>
+    /// <returns>Null if the text is not in the format of <see cref="ToString"/>.</returns>
     public static RotationGoal? Parse(string? text)
     {
         if (text?.TrimEnd().Split(' ') is not ["certificates", var number, "replacing", .. var users]) return null;
@@ -38,10 +44,10 @@ internal sealed record RotationGoal(int Certificates, IReadOnlyList<string> Form
         return [.. users.OfType<string>()];
     }
 
-    /// <summary>Says whether the passwords are changed already. The first step of the certificates follows them.</summary>
+    /// <summary>Returns true if the passwords are already changed. They change before the first certificate step.</summary>
     public bool HasPasswords(TlsState state) => FormerUsers is [] && state.Step is not null;
 
-    /// <summary>Says whether the new certificates are on every node, and the former CA on none.</summary>
+    /// <summary>Returns true if every node has its new certificate and no node trusts the previous CA.</summary>
     public bool HasCertificates(TlsState state) => state.Step is null && state.Certificates >= Certificates;
 
     public override string ToString() => $"certificates {Certificates} replacing {string.Join(' ', FormerUsers)}";

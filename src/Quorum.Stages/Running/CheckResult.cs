@@ -39,7 +39,7 @@ public sealed record Reading<T>(T? Value, string? Error = null, string? NotRead 
     public Finding Judge(Func<T, Finding> judge) =>
         Error is { } error ? Finding.Fail(error)
         : Value is { } value ? judge(value)
-        : Finding.Skip(NotRead ?? "was not asked");
+        : Finding.Skip(NotRead ?? "was not queried");
 }
 
 /// <summary>Becomes a <see cref="Reading{T}"/> of any type.</summary>
@@ -62,7 +62,7 @@ public sealed record CheckResult(string Name, Verdict Verdict, string Evidence, 
     public bool PassedOnRetry => Verdict == Verdict.Pass && Attempt > 1;
 
     [JsonIgnore]
-    public string WholeEvidence => PassedOnRetry ? $"{Evidence} (first: {FirstEvidence})" : Evidence;
+    public string WholeEvidence => PassedOnRetry ? $"{Evidence} (first attempt: {FirstEvidence})" : Evidence;
 
     /// <param name="found">One finding per attempt.</param>
     internal static CheckResult Of(string name, string remedy, List<Finding> found)

@@ -2,18 +2,16 @@ using Quorum.Foundation;
 
 namespace Quorum.Running;
 
-/// <summary>
-/// A problem of the cluster whose cause is known. Its remedy is the next step, and then the page that says more.
-/// </summary>
-/// <param name="Name">For programs, e.g. <c>quorum-lost</c>.</param>
+/// <summary>A cluster problem with a known cause. Its remedy consists of the next step and a reference to the runbook.</summary>
+/// <param name="Name">A machine-readable name, e.g. <c>quorum-lost</c>.</param>
 /// <param name="Next">One line with the next command.</param>
 internal sealed record DiagnosedProblem(string Name, string What, string Why, Remedy Next, string Runbook)
     : Problem(What, $"{Next}\nsee {Advice.Docs(Runbook)}")
 {
-    /// <summary>Only the constructor sets it, because the remedy is made from it.</summary>
+    /// <summary>The next step. It is read-only because the constructor builds the remedy from it.</summary>
     public Remedy Next { get; } = Next;
 
-    /// <summary>Neither waiting nor restarting a node helps.</summary>
+    /// <summary>True if neither waiting nor restarting a node fixes the problem.</summary>
     public bool IsLasting { get; init; }
 
     public override string ToString() => $"{What}: {Why}";

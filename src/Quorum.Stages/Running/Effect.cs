@@ -1,20 +1,20 @@
 namespace Quorum.Running;
 
-/// <summary>What a command changes. The runner decides by this what must hold before the command may begin.</summary>
+/// <summary>What a command changes. The runner uses this value to choose the command's preconditions.</summary>
 internal enum Effect
 {
-    /// <summary>It may run beside any other command.</summary>
+    /// <summary>The command is read-only and may run at the same time as any other command.</summary>
     Reads,
 
-    /// <summary>It changes files or programs of this machine, and nothing of a cluster.</summary>
+    /// <summary>The command changes files or programs on this machine, but no cluster.</summary>
     ChangesThisMachine,
 
-    /// <summary>It needs the right account, and holds the cluster's lock.</summary>
+    /// <summary>The command changes the cluster. It must run in the correct AWS account and holds the cluster's lock.</summary>
     ChangesCluster,
 
-    /// <summary>It holds the lock too, and Pulumi gets the time to finish when the command is interrupted.</summary>
+    /// <summary>The command changes the stack and holds the cluster's lock. On an interruption, Pulumi is given time to finish.</summary>
     ChangesStack,
 
-    /// <summary>It needs a free lock but cannot hold it, because the lock is kept in the embedded AWS.</summary>
+    /// <summary>The command stops the embedded AWS. The lock must be free, but is not taken, because the embedded AWS stores it.</summary>
     StopsLocalCloud,
 }

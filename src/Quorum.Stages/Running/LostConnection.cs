@@ -26,15 +26,16 @@ public static class LostConnection
             StageException => error,
             UnauthorizedAccessException denied => MissingAccess.ToFile(denied),
             Pulumi.RunException => new StageException(
-                $"infra/ failed: {error.GetBaseException().Message}", $"correct it, then {Advice.Again}", error),
+                $"The Pulumi program in infra/ failed: {error.GetBaseException().Message}", $"fix the program, then {Advice.Again}", error),
             RefusedPortException => Refused(error),
             ElasticsearchException { Status: HttpStatusCode.Unauthorized } => new StageException(
-                $"Elasticsearch refuses the pipeline's password: {error.Message}", $"{Advice.RotateSecrets} makes new ones", error),
+                $"Elasticsearch refuses the pipeline's password: {error.Message}", $"set new passwords with {Advice.RotateSecrets}", error),
             ElasticsearchException { Type: ElasticsearchException.TypePartial } =>
-                new StageException($"Elasticsearch answered only in part: {error.Message}", Advice.Status, error),
+                new StageException($"Elasticsearch returned a partial response: {error.Message}", Advice.Status, error),
             ElasticsearchException { IsTemporary: true } => new StageException(
-                $"Elasticsearch does not answer: {error.Message}",
-                $"{Advice.Status} says which slots run; when the cluster is down since a roll: {Advice.Rollback.With("--ecs-alone")}",
+                $"Elasticsearch does not respond: {error.Message}",
+                $"check which slots are running with {Advice.Status}; "
+                    + $"if the cluster has been down since a roll, run {Advice.Rollback.With("--ecs-alone")}",
                 error),
             ElasticsearchException =>
                 new StageException($"Elasticsearch refused a call: {error.Message}", Advice.Status, error),
@@ -48,14 +49,14 @@ public static class LostConnection
     private static StageException Refused(Exception error) =>
         new(
             $"AWS refused a call: {error.Message}",
-            $"{Advice.Verify} says which right or quota is missing; then {Advice.Again}",
+            $"find the missing permission or quota with {Advice.Verify}; then {Advice.Again}",
             error);
 
     private static Remedy RemedyFor(QuorumSettings settings)
     {
         var ifAgain = settings.Cloud == CloudKind.Local
-            ? $"if it happens again: .nuke/temp/local/{settings.Profile}/log.txt"
-            : "if it happens again, look at the network and at the credentials' lifetime";
-        return $"{Advice.Again} continues where it stopped; {ifAgain}";
+            ? $"if it happens again, read .nuke/temp/local/{settings.Profile}/log.txt"
+            : "if it happens again, check the network and the credentials' lifetime";
+        return $"resume with {Advice.Again}; {ifAgain}";
     }
 }

@@ -5,7 +5,7 @@ using Quorum.Roll;
 
 namespace Quorum.Pipeline;
 
-/// <summary>Failures that come from who runs the build. Trying again does not help.</summary>
+/// <summary>Explains failures caused by the user's file permissions or AWS credentials. A retry does not fix them.</summary>
 public static class MissingAccess
 {
     private static readonly string[] Expired = ["ExpiredToken", "ExpiredTokenException"];
@@ -14,7 +14,7 @@ public static class MissingAccess
 
     public static StageException ToFile(UnauthorizedAccessException denied)
     {
-        var message = $"The user {Environment.UserName} may not use a file, "
+        var message = $"The user {Environment.UserName} has no permission to access a file, "
             + $"probably because another user has run the build here. {denied.Message}";
 
         Remedy remedy = "run the build as that user, or in a clone of your own";
@@ -24,12 +24,12 @@ public static class MissingAccess
         return new(message, remedy, denied);
     }
 
-    /// <returns>Null unless the error, or one of its causes, is that credentials are missing or have expired.</returns>
+    /// <returns>Null unless the error or an inner error reports missing or expired credentials.</returns>
     internal static StageException? ToAws(Exception error) => ByItsCause(error) ?? ByItsText(error);
 
     private static StageException? ByItsCause(Exception? error) => error switch
     {
-        // A roll that ended must say in which state it left the cluster.
+        // Keep the error of a failed roll, because it reports the state in which the roll left the cluster.
         null or RollEndedException => null,
         NoCredentialsException => new($"AWS was not called: {error.Message}.", GetCredentials(), error),
         AmazonServiceException { ErrorCode: var code } when Expired.Contains(code) =>
@@ -38,7 +38,8 @@ public static class MissingAccess
     };
 
     /// <summary>
-    /// A roll, a check and Pulumi only quote AWS's answer, and then blame a right. What they say of the cluster stays.
+    /// Detects a credentials error by its text. Rolls, checks and Pulumi only quote AWS's response and wrongly suggest a missing
+    /// permission. Their message is kept, and only the advice is replaced.
     /// </summary>
     private static StageException? ByItsText(Exception error)
     {
@@ -54,8 +55,8 @@ public static class MissingAccess
     {
         if (!IsJob) return LogIn();
 
-        return $"let the job assume its role before this step, as the action aws-role does; that needs id-token: write\n"
-            + $"{Advice.Docs("getting-to-aws")} names the variables of each GitHub environment";
+        return $"make the job assume its role before this step, for example with the action aws-role, which needs id-token: write\n"
+            + $"for the variables that each GitHub environment needs, see {Advice.Docs("getting-to-aws")}";
     }
 
     private static Remedy RenewCredentials()
@@ -63,7 +64,7 @@ public static class MissingAccess
         if (!IsJob) return LogIn();
 
         return "run the job again (Re-run failed jobs): it gets new credentials, and continues where this one stopped\n"
-            + "if the work itself takes longer than they last, raise the input seconds of the step aws-role";
+            + "if the job takes longer than its credentials are valid, raise the \"seconds\" input of the step aws-role";
     }
 
     private static Remedy LogIn() =>

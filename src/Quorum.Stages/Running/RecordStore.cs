@@ -8,8 +8,8 @@ using Quorum.Rollout;
 namespace Quorum.Running;
 
 /// <summary>
-/// Keeps a cluster's records in SSM, by one set of rules. A record that is too large is refused before it is sent. A damaged one
-/// counts as absent. Fields that a newer release has added are ignored. Calls fail as <see cref="AwsFailures.Classify"/> does.
+/// Stores a cluster's records in SSM. A record that is too large is refused before it is sent, a damaged record counts as absent, and
+/// fields from a newer release are ignored. Errors are translated by <see cref="AwsFailures.Classify"/>.
 /// </summary>
 /// <param name="path">The cluster's path in SSM.</param>
 internal sealed class RecordStore(IAmazonSimpleSystemsManagement ssm, string path)
@@ -37,7 +37,7 @@ internal sealed class RecordStore(IAmazonSimpleSystemsManagement ssm, string pat
 
     public string ParameterOf(string record) => path + record;
 
-    /// <param name="record">With <c>:N</c> for an earlier version.</param>
+    /// <param name="record">The record's name. Append <c>:N</c> to read version N.</param>
     public Task<Parameter?> FindAsync(string record, CancellationToken cancellation) => ssm.FindAsync(ParameterOf(record), cancellation);
 
     public async Task<string?> ReadAsync(string record, CancellationToken cancellation) => (await FindAsync(record, cancellation))?.Value;
@@ -60,7 +60,7 @@ internal sealed class RecordStore(IAmazonSimpleSystemsManagement ssm, string pat
     public async Task<long?> WriteAsync(string record, string text, CancellationToken cancellation, bool overwrite = true) => Fits(text)
         ? await ssm.WriteAsync(ParameterOf(record), text, overwrite, cancellation)
         : throw new RefusedPortException(
-            $"{ParameterOf(record)} would take {Encoding.UTF8.GetByteCount(text)} bytes, and a parameter holds {MostBytes}");
+            $"SSM parameter {ParameterOf(record)} would take {Encoding.UTF8.GetByteCount(text)} bytes, but the limit is {MostBytes}");
 
     public Task DeleteAsync(string record, CancellationToken cancellation) => AwsFailures.Classify(
         $"ssm:DeleteParameter {ParameterOf(record)}", () => ssm.DeleteIfPresentAsync(ParameterOf(record), cancellation), cancellation);

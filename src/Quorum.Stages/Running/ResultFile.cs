@@ -4,7 +4,7 @@ using Quorum.Foundation;
 
 namespace Quorum.Running;
 
-/// <summary>Reads the file of <c>--since</c>. Without a path there is no result; a wrong file is bad input.</summary>
+/// <summary>Reads the result file that <c>--since</c> specifies, if any. A missing or invalid file is reported as bad input.</summary>
 internal static class ResultFile
 {
     public const string Parameter = "Since";

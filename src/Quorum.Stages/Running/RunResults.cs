@@ -5,28 +5,26 @@ using Quorum.Settings;
 
 namespace Quorum.Running;
 
-/// <summary>
-/// What the commands of a run have made, for later commands and for the report. Each is null until then.
-/// </summary>
+/// <summary>The results of a run's commands, for later commands and the report. A result is null until a command stores it.</summary>
 internal sealed class RunResults
 {
     private readonly ConcurrentDictionary<Type, object?> _made = [];
 
-    /// <summary>The settings for all later commands, with what only the embedded AWS knows.</summary>
+    /// <summary>The settings for all later commands, completed with values from the embedded AWS.</summary>
     public QuorumSettings? Settings { get; set; }
 
-    /// <summary>Says which other run is changing the cluster, when this one could do or judge nothing for that reason.</summary>
+    /// <summary>A message that names the other run, if this run was blocked because another run is changing the cluster.</summary>
     public string? Busy { get; set; }
 
-    /// <summary>The run was out of time after it had made progress, so a new one would get further.</summary>
+    /// <summary>True if the run made progress before it ran out of time, so that a new run would get further.</summary>
     public bool CanGoOn { get; set; }
 
     public T? Of<T>() where T : class => (T?)_made.GetValueOrDefault(typeof(T));
 
-    /// <summary>Keeps a result instead of the former one of its type.</summary>
+    /// <summary>Stores a result and replaces any previous result of the same type.</summary>
     public void Keep<T>(T? result) where T : class => _made[typeof(T)] = result;
 
-    /// <summary>Keeps what a failed command had found out, because the report shows it.</summary>
+    /// <summary>Stores a failed command's findings for the report.</summary>
     public void KeepEvidenceOf(Exception failure)
     {
         if (failure is StageException { Evidence: { } evidence }) _made[evidence.GetType()] = evidence;

@@ -12,20 +12,20 @@ using Quorum.Settings;
 
 namespace Quorum.Pipeline;
 
-/// <summary>What all commands of a run need. It holds nothing that a command has made.</summary>
+/// <summary>The settings and clients that all commands of a run share. Command results are not stored here.</summary>
 public sealed partial class StageContext(QuorumSettings settings, IClock clock) : IDisposable
 {
     private readonly ConcurrentDictionary<Type, object> _parts = [];
     private bool _areSettingsResolved;
     private SessionTunnels? _tunnels;
 
-    /// <summary>Once the embedded AWS has been reached, the settings also have what only it knows.</summary>
+    /// <summary>The run's settings. Values from the embedded AWS are added once the run has connected to it.</summary>
     public QuorumSettings Settings { get; private set; } =
         settings ?? throw new ArgumentNullException(nameof(settings));
 
     public IClock Clock => field ??= new PollingClock(clock, () => Facts);
 
-    /// <summary>For pauses that are no polls of the cluster, such as those for the answer to one request.</summary>
+    /// <summary>The clock for delays that do not poll the cluster, such as waiting for the response to a single request.</summary>
     internal IClock PlainClock => clock;
 
     internal Facts Facts => Aws.Facts;
@@ -35,42 +35,45 @@ public sealed partial class StageContext(QuorumSettings settings, IClock clock) 
     internal BastionLookup Bastion => LazyInitializer.EnsureInitialized(
         ref field, () => new(Aws.Ec2, Aws.Ssm, Settings.ClusterName, Clock) { WhyMissing = WhyNoBastionAsync });
 
-    /// <summary>The tunnels outlive a command, and end with the run.</summary>
+    /// <summary>The Session Manager tunnels. They stay open across commands and are closed at the end of the run.</summary>
     internal SessionTunnels Tunnels => LazyInitializer.EnsureInitialized(
         ref _tunnels, () => new(Aws.Ssm, Bastion, SessionPlugin.For(Settings), Settings.ClusterName, PlainClock));
 
-    /// <summary>Shows a line to a person at once. It never goes into a command's data.</summary>
+    /// <summary>Shows a message to the user immediately, separate from a command's data output.</summary>
     internal Action<string> Say { get; set; } = line => Console.Error.WriteLine(line);
 
     internal ArtifactStore Artifacts => new(Settings.ArtifactsFolder, Redaction.Shared);
 
     internal RecordStore Records => new(Aws.Ssm, Settings.ParameterPath);
 
-    /// <summary>The removals that this run has listed before it began. A consent covers no others.</summary>
+    /// <summary>The removals that were shown to the user before the run began. The user's confirmation covers only these.</summary>
     internal HashSet<string> ListedRemovals { get; } = [];
 
     internal WorkStore UnderWay => new(Aws.Ssm, Settings.ParameterPath);
 
     internal EcsClusterReader EcsCluster => new(Aws.Ecs, Settings.EcsClusterName);
 
-    /// <summary>While it is true, an interrupt must leave Pulumi the time to finish.</summary>
+    /// <summary>True while Pulumi updates the stack. An interrupt must then give Pulumi time to finish.</summary>
     public bool IsUpdatingTheStack { get; internal set; }
 
-    /// <summary>It is true once this run has replaced an outdated embedded AWS, whose nodes then have to start again.</summary>
+    /// <summary>True once this run has replaced an outdated embedded AWS, whose nodes then have to start again.</summary>
     internal bool HasRestartedLocalCloud { get; private set; }
 
-    /// <summary>Returns the run's only object of a type, so that a capability can keep one without this class knowing it.</summary>
+    /// <summary>
+    /// Returns the run's single instance of a type, and creates it on first use. Features can thus keep per-run state without this class
+    /// depending on them.
+    /// </summary>
     internal T Part<T>(Func<T> make) where T : class => (T)_parts.GetOrAdd(typeof(T), _ => make());
 
     internal void Forget<T>() => _parts.TryRemove(typeof(T), out _);
 
     /// <summary>Finds this checkout's embedded AWS, replaces it if it is outdated, and resolves <see cref="Settings"/>.</summary>
-    /// <returns>True when it was replaced.</returns>
+    /// <returns>True if the embedded AWS was replaced.</returns>
     internal async Task<bool> ReachLocalCloudAsync(CancellationToken cancellation)
     {
         var process = new LocalCloudProcess(Settings, Clock);
         var running = await process.FindAsync(cancellation)
-            ?? throw new StageException("The embedded AWS of this checkout does not run.", Advice.Deploy);
+            ?? throw new StageException("The embedded AWS of this checkout is not running.", Advice.Deploy);
 
         var hasRestarted = false;
         if (process.IsOutdated(running))
@@ -93,9 +96,7 @@ public sealed partial class StageContext(QuorumSettings settings, IClock clock) 
         return running is null || process.IsOutdated(running) ? null : running;
     }
 
-    /// <summary>
-    /// Resolves <see cref="Settings"/> if the embedded AWS runs. A dry run uses it, and starts nothing.
-    /// </summary>
+    /// <summary>Resolves <see cref="Settings"/> if the embedded AWS is running. Starts nothing, so a dry run can call it.</summary>
     internal async Task ResolveSettingsAsync(CancellationToken cancellation)
     {
         if (Settings.Cloud != CloudKind.Local || _areSettingsResolved) return;

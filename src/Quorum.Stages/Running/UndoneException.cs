@@ -3,7 +3,7 @@ using Quorum.Foundation;
 
 namespace Quorum.Running;
 
-/// <summary>One part of a stage has failed. The first line says what is not done, and the next ones say why.</summary>
+/// <summary>One part of a stage has failed. The message's first line states what was not done, and the rest gives the cause.</summary>
 internal sealed class UndoneException(string what, Exception cause)
     : StageException($"{what}.{Environment.NewLine}{cause.Message}", RemedyOf(cause), cause)
 {

@@ -2,7 +2,7 @@ using Quorum.Foundation;
 
 namespace Quorum.Running;
 
-/// <summary>A command that only shows something.</summary>
+/// <summary>A read-only command that only displays information.</summary>
 internal abstract record View : Command
 {
     public sealed override Effect Effect => Effect.Reads;

@@ -4,7 +4,7 @@ using Quorum.Pipeline;
 
 namespace Quorum.Secrets;
 
-/// <summary>Deletes the parameter of a secure setting only when no service needs it, because a task cannot start without it.</summary>
+/// <summary>Deletes a secure setting's SSM parameter once no service refers to it. A task cannot start if a parameter is missing.</summary>
 internal sealed class KeystoreCleanup(ProvisionedCluster cluster)
 {
     private readonly KeystoreRemovals _removals = new(cluster.Secrets.Store, cluster.Secrets.Names);

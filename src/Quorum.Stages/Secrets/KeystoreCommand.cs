@@ -11,7 +11,9 @@ using Quorum.Running;
 
 namespace Quorum.Secrets;
 
-/// <summary>Stores, removes or lists secure settings. A value comes from a file, so that no history or process list has it.</summary>
+/// <summary>
+/// Stores, removes or lists secure settings. The value is read from a file, to keep it out of the shell history and the process list.
+/// </summary>
 internal sealed partial record KeystoreCommand(
     string Root, string? KeystoreSetting, string? KeystoreFile, bool KeystoreRemove, string? KeystoreOf, string? KeystoreVersion) : Command
 {
@@ -36,7 +38,7 @@ internal sealed partial record KeystoreCommand(
 
     public override void Check()
     {
-        // Somebody may have typed the secret in the place of its file.
+        // Never print the file name, because the user may have typed the secret itself instead.
         (string Option, string? Value, string? Right)[] options =
         [
             (nameof(KeystoreSetting), KeystoreSetting, WhyNoSetting()),
@@ -66,10 +68,11 @@ internal sealed partial record KeystoreCommand(
         if (KeystoreRemove || Kind == ImageKind.Kibana) yield break;
 
         if (KeystoreSetting is "s3.client.default.access_key" or "s3.client.default.secret_key" or "s3.client.default.session_token")
-            yield return "a key of the client default replaces the task role, so snapshots and backups fail unless it has access to "
-                + "their buckets; for another bucket, use another client, such as s3.client.other";
+            yield return "credentials for the S3 client \"default\" replace the task role, so snapshots and backups fail unless these "
+                + "credentials can access their buckets; for another bucket, use another client, such as s3.client.other";
         if (!SecretSettings.IsSecure(KeystoreSetting!))
-            yield return $"Quorum does not know {KeystoreSetting} as a secure setting; check the name, because a wrong one stops a node";
+            yield return $"Quorum does not know {KeystoreSetting} as a secure setting; "
+                + "check the name, because a node does not start with an unknown setting";
     }
 
     private async Task<StageOutcome> ChangeAsync(CommandRun run)
@@ -96,21 +99,21 @@ internal sealed partial record KeystoreCommand(
         if (twin is null || lacksTwin == KeystoreRemove) return outcome.Advising(Advice.Deploy);
 
         var next = KeystoreRemove ? "remove" : "store";
-        return outcome.Warn($"a node does not start with half a pair: {next} {Path.GetFileName(twin)} too");
+        return outcome.Warn($"a node does not start with only one of access_key and secret_key: {next} {Path.GetFileName(twin)} too");
 
         async Task<string> RemoveAsync() => await new KeystoreCleanup(cluster).RemoveAsync(parameter, run.Cancellation)
             ? $"removed {Entry}"
-            : $"removed {Entry}; the next deployment restarts without it, and then deletes its value";
+            : $"removed {Entry}; the next deployment restarts the tasks without the setting, and then deletes its value";
 
         async Task<string> StoreAsync(string value)
         {
             await removals.ForgetAsync(parameter, run.Cancellation);
 
-            // Each write is a new version, for which the next deployment restarts every node.
+            // Avoid an unneeded write: it creates a new parameter version, which makes the next deployment restart every node.
             if (value == stored && isRemoved) return $"cancelled the removal of {Entry}";
 
             await store.WriteSecretAsync(parameter, value, overwrite: true, run.Cancellation);
-            return $"stored {Entry}; the next deployment restarts with it";
+            return $"stored {Entry}; the next deployment restarts the tasks to apply it";
         }
 
         async Task<bool> IsAbsentAsync(string name) =>
@@ -122,18 +125,19 @@ internal sealed partial record KeystoreCommand(
         if (KeystoreVersion is null) return TextOf(Content);
 
         return await store.ReadAsync($"{parameter}:{KeystoreVersion}", cancellation) ?? throw new StageException(
-            $"Nothing was stored, because {parameter} has no version {KeystoreVersion}. SSM keeps the last 100, until it is deleted.",
+            $"Nothing was stored, because {parameter} has no version {KeystoreVersion}. "
+                + "SSM keeps only the last 100 versions, and none of a deleted parameter.",
             $"store the value from a file: {Advice.Docs("keystore")}");
     }
 
-    /// <summary>Says whether a rollback keeps the setting off the nodes.</summary>
+    /// <summary>Returns true if the setting is withheld from the nodes because its deployment was rolled back.</summary>
     private async Task<bool> IsRejectedAsync(CommandRun run)
     {
         var history = (await run.Context.Deployed.ReadRecordAsync(run.Cancellation)).History;
         return Kind == ImageKind.Elasticsearch && history.RejectedSecrets?.GetValueOrDefault(KeystoreSetting!) > 0;
     }
 
-    /// <summary>Returns the other half of the AWS key of an S3 client, or null.</summary>
+    /// <summary>Returns the secret_key parameter for an S3 client's access_key and vice versa, or null for other settings.</summary>
     private static string? TwinOf(string parameter) => Path.GetExtension(parameter) switch
     {
         _ when !parameter.Contains("/s3.client.", StringComparison.Ordinal) => null,
@@ -151,7 +155,7 @@ internal sealed partial record KeystoreCommand(
             return "expected the name of a secure setting, e.g. s3.client.other.secret_key";
         if (KeystoreRemove && Kind == ImageKind.Kibana) return null;
         if (Kind == ImageKind.Kibana) return KibanaSettings.WhyQuorums(KeystoreSetting);
-        if (SecureSettings.IsQuorums(KeystoreSetting)) return "Quorum sets this one itself";
+        if (SecureSettings.IsQuorums(KeystoreSetting)) return "Quorum manages this setting itself";
 
         return KeystoreRemove ? null : SecretSettings.WhyNotForTheKeystore(KeystoreSetting);
     }
@@ -159,7 +163,7 @@ internal sealed partial record KeystoreCommand(
     private string? WhyNoVersion() => KeystoreVersion switch
     {
         null => null,
-        _ when KeystoreRemove => "leave it out with --keystore-remove",
+        _ when KeystoreRemove => "cannot be combined with --keystore-remove",
         [not '0', ..] and { Length: < 10 } when KeystoreVersion.All(char.IsAsciiDigit) => null,
         _ => "expected the number of an earlier version of the setting, e.g. 1",
     };
@@ -167,8 +171,8 @@ internal sealed partial record KeystoreCommand(
     private string? WhyNoValue()
     {
         if (Lists) return null;
-        if (KeystoreVersion is not null) return KeystoreFile is null ? null : "leave it out with --keystore-version";
-        if (KeystoreRemove) return KeystoreFile is null ? null : "leave it out with --keystore-remove";
+        if (KeystoreVersion is not null) return KeystoreFile is null ? null : "cannot be combined with --keystore-version";
+        if (KeystoreRemove) return KeystoreFile is null ? null : "cannot be combined with --keystore-remove";
         if (KeystoreFile is null || !File.Exists(Path.Combine(Root, KeystoreFile)))
             return "expected the path of a file that holds the value";
 
@@ -184,7 +188,7 @@ internal sealed partial record KeystoreCommand(
 
     private static string? WhyNotStorable(byte[] bytes) => bytes switch
     {
-        [0xFF, 0xFE, ..] or [0xFE, 0xFF, ..] => "the file is UTF-16, as Windows PowerShell's > writes it; save it as UTF-8",
+        [0xFF, 0xFE, ..] or [0xFE, 0xFF, ..] => "the file is UTF-16, which the > operator of Windows PowerShell writes; save it as UTF-8",
         _ when bytes.Contains((byte)0) => "the file is binary, and SSM stores only text; use a text form in UTF-8, such as PEM or JSON",
         { Length: > MaxBytes } => $"the file is too large, because SSM stores up to {MaxBytes >> 10} KiB; check that it has only the value",
         _ when TextFile.WrongEncoding(bytes) is not null => "the file is not UTF-8, and SSM stores only text; save it as UTF-8",
@@ -194,7 +198,7 @@ internal sealed partial record KeystoreCommand(
 
     private static string TextOf(byte[] bytes) => Encoding.UTF8.GetString(TextFile.WithoutMark(bytes));
 
-    /// <summary>One byte past the limit is enough to refuse the file.</summary>
+    /// <summary>Reads at most one byte more than the size limit, which is enough to detect a file that is too large.</summary>
     private byte[] ReadFile()
     {
         using var reader = new BinaryReader(File.OpenRead(Path.Combine(Root, KeystoreFile!)));

@@ -4,11 +4,17 @@ using Quorum.Pipeline;
 
 namespace Quorum.Secrets;
 
-/// <summary>An application's password is in its login and under its user's name. Either restores the other.</summary>
+/// <summary>
+/// Restores a lost copy of an application's password from the other copy. SSM stores the password twice: in the login parameter and under
+/// the user's name.
+/// </summary>
 internal static class LoginCopies
 {
-    /// <summary>A login with two users is left out, because only the lost login said which one is current.</summary>
-    /// <param name="halfChanged">These accounts lack a parameter because a command has not come to its end.</param>
+    /// <summary>
+    /// Returns the lost parameters that can be restored. A lost login with two users is omitted, because only the login parameter recorded
+    /// which user is current.
+    /// </summary>
+    /// <param name="halfChanged">Accounts to ignore, because an unfinished command is still changing their parameters.</param>
     public static IEnumerable<(string Account, string Lost)> Missing(
         SecretNames names, IReadOnlySet<string> there, IReadOnlyList<string> halfChanged)
     {
@@ -22,7 +28,7 @@ internal static class LoginCopies
         }
     }
 
-    /// <summary>Returns the accounts that the record of what is under way names.</summary>
+    /// <summary>Returns the accounts that an unfinished command is changing.</summary>
     public static async Task<IReadOnlyList<string>> HalfChangedAsync(
         StageContext context, CancellationToken cancellation)
     {

@@ -6,12 +6,12 @@ using Quorum.Running;
 
 namespace Quorum.Secrets;
 
-/// <summary>Says which command brings lost parameters back.</summary>
+/// <summary>Reports lost SSM parameters and recommends the command that restores them.</summary>
 internal static class LossAdvice
 {
     private const int Shown = 4;
 
-    /// <summary>Refuses, for a command that would restart tasks and cannot bring their parameters back.</summary>
+    /// <summary>Throws if a task's parameter is lost. Used by commands that restart tasks but cannot restore parameters.</summary>
     /// <exception cref="StageException">A task could not start again.</exception>
     public static async Task RequireNoneAsync(StageContext context, CancellationToken cancellation)
     {
@@ -19,7 +19,7 @@ internal static class LossAdvice
         Refuse(lost, name => !IsReplacedByARevision(lost.Names, name));
     }
 
-    /// <summary>The same for a command that restarts slots, but not Kibana.</summary>
+    /// <summary>Throws if a slot's parameter is lost. Used by commands that restart slots but not Kibana.</summary>
     /// <exception cref="StageException">A slot could not start again.</exception>
     public static async Task RequireNoneOfSlotsAsync(StageContext context, CancellationToken cancellation)
     {
@@ -27,7 +27,10 @@ internal static class LossAdvice
         Refuse(lost, name => !IsOfKibana(lost.Names, name) && !IsReplacedByARevision(lost.Names, name));
     }
 
-    /// <summary>The same for a command that keeps the slots' revisions, which need every secure setting that they name.</summary>
+    /// <summary>
+    /// Throws if any parameter of the slots' current revisions is lost, including the team's secure settings. Used by commands that restart
+    /// slots without a new revision.
+    /// </summary>
     /// <exception cref="StageException">A slot could not start again.</exception>
     public static async Task RequireNoneOfPresentRevisionsAsync(StageContext context, CancellationToken cancellation)
     {
@@ -49,8 +52,8 @@ internal static class LossAdvice
         var verb = lost.All.Count == 1 ? "is" : "are";
         var what = $"{Words.List(lost.All, Shown)} {verb} missing in SSM";
         var why = lost.OfTasks.Count > 0
-            ? "tasks that run go on, but one that ends may not start again"
-            : "a login depends on it";
+            ? "running tasks continue, but a task that stops might not start again"
+            : "a login needs the missing value";
         return new("parameter-lost", what, why, RemedyFor(lost), "secrets") { IsLasting = true };
     }
 
@@ -62,16 +65,18 @@ internal static class LossAdvice
         var names = lost.Names;
         var rescue = lost.All.Where(name => RescueLogin.IsPassword(names, name)).ToList();
         var ofRevisions = lost.All.Where(name => IsReplacedByARevision(names, name)).ToList();
-        if (lost.All.Except([.. rescue, .. ofRevisions]).Any()) return $"{Advice.ProvisionInfra} restores it";
-        if (ofRevisions.Count > 0) return $"store it again, or let {Advice.Deploy} start tasks that do without it";
-
-        return $"nodes learn another rescue login only in a rotation: {Advice.RotateSecrets}";
+        if (lost.All.Except([.. rescue, .. ofRevisions]).Any()) return $"restore what is missing with {Advice.ProvisionInfra}";
+        if (ofRevisions.Count > 0) return $"store the value again, or start tasks that do not need it with {Advice.Deploy}";
+        return $"rotate the secrets to give the nodes a new rescue login: {Advice.RotateSecrets}";
     }
 
     private static bool IsOfKibana(SecretNames names, string name) =>
         name.StartsWith($"{names.Path}/{KibanaComponent.Name}/", StringComparison.Ordinal);
 
-    /// <summary>Kibana gets another token, and a team's own secure setting may be deleted on purpose.</summary>
+    /// <summary>
+    /// Returns true if a new revision does not need the lost parameter. Kibana gets a new token, and the team may have deleted its own
+    /// secure setting on purpose.
+    /// </summary>
     private static bool IsReplacedByARevision(SecretNames names, string name) =>
         IsOfKibana(names, name) ? name.Split('/') is [.., "tokens", _] : SecureSettings.IsOfTheTeam(names, name);
 }

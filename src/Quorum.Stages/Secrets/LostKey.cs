@@ -3,9 +3,9 @@ using Quorum.Infra.Kibana;
 
 namespace Quorum.Secrets;
 
-/// <summary>A lost key that nothing can give back. A new one is made only for a person who accepts the cost.</summary>
-/// <param name="Allowed">The word for <c>--allow</c>.</param>
-/// <param name="Cost">What a new key costs.</param>
+/// <summary>A lost key that cannot be recovered. Quorum only creates a new key if the user accepts the consequences.</summary>
+/// <param name="Allowed">The value of <c>--allow</c> that permits a new key.</param>
+/// <param name="Cost">The consequences of creating a new key.</param>
 internal sealed record LostKey(string Parameter, string Allowed, string Cost)
 {
     public static List<LostKey> Among(LostParameters lost) =>
@@ -16,7 +16,7 @@ internal sealed record LostKey(string Parameter, string Allowed, string Cost)
         var replace = Advice.ProvisionInfra.With("--allow", string.Join('+', keys.Select(key => key.Allowed)));
         var costs = string.Join(", and ", keys.Select(key => key.Cost));
         return $"if you have a copy, store it again before a task restarts: aws ssm put-parameter --type SecureString\n"
-            + $"else {replace} makes a new key: {costs}";
+            + $"or create a new key with {replace}; as a result, {costs}";
     }
 
     private static LostKey[] All(SecretNames names) =>

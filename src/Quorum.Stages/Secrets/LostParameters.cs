@@ -7,9 +7,9 @@ using Quorum.Stack.Company;
 
 namespace Quorum.Secrets;
 
-/// <summary>The SSM parameters that a deployed cluster has lost. They are found by what still refers to them.</summary>
-/// <param name="OfTasks">Without these, a task does not start.</param>
-/// <param name="OfLogins">Without these, somebody cannot log in.</param>
+/// <summary>The SSM parameters that a deployed cluster still refers to, but that no longer exist.</summary>
+/// <param name="OfTasks">The lost parameters that a task needs to start.</param>
+/// <param name="OfLogins">The lost parameters that a user needs to log in.</param>
 /// <param name="Containers">The containers of the services' revisions.</param>
 /// <param name="There">The parameters that exist.</param>
 internal sealed record LostParameters(
@@ -21,10 +21,10 @@ internal sealed record LostParameters(
 {
     public IReadOnlyList<string> All => [.. OfTasks, .. OfLogins];
 
-    /// <summary>The accounts that an unfinished command is changing. What they lack is no loss.</summary>
+    /// <summary>The accounts that an unfinished command is changing. Their missing parameters do not count as lost.</summary>
     public IReadOnlyList<string> HalfChanged { get; init; } = [];
 
-    /// <exception cref="StageException">This role may not list the parameters, or AWS does not answer.</exception>
+    /// <exception cref="StageException">The role lacks permission to list the parameters, or AWS does not respond.</exception>
     public static async Task<LostParameters> FindAsync(StageContext context, CancellationToken cancellation)
     {
         var names = new SecretNames(context.Settings.ParameterPath, context.Settings.ClusterName);
@@ -71,7 +71,10 @@ internal sealed record LostParameters(
         return [.. revisions.SelectMany(revision => revision?.ContainerDefinitions ?? [])];
     }
 
-    /// <summary>A role with neither a name nor a password is not lost: a deployment makes its first user.</summary>
+    /// <summary>
+    /// Returns the lost parameters of Quorum's own users. A role with neither an active user nor a password counts as new, and a deployment
+    /// creates its first user.
+    /// </summary>
     private static async Task<List<string>> OfOwnUsersAsync(
         SecretStore store, SecretNames names, IReadOnlySet<string> there, CancellationToken cancellation)
     {

@@ -3,10 +3,10 @@ using Amazon.ECS.Model;
 
 namespace Quorum.Secrets;
 
-/// <summary>Works a deleted <c>tls/state</c> out from the certificates in SSM and from the slots' revisions.</summary>
+/// <summary>Reconstructs a deleted <c>tls/state</c> parameter from the certificates in SSM and the slots' revisions.</summary>
 internal static class LostTlsState
 {
-    /// <param name="hasNextCa">A rotation is before the end of its second roll.</param>
+    /// <param name="hasNextCa">True if a rotation is in progress and has not finished its second roll.</param>
     public static TlsState From(LostParameters lost, bool hasNextCa)
     {
         var nodes = lost.Containers.Where(container => container.Secrets?.Exists(IsCertificate) == true).ToList();
@@ -28,7 +28,7 @@ internal static class LostTlsState
         };
         if (!hasNextCa) return state;
 
-        // The former generation's certificates stay until the second roll has ended.
+        // The previous generation's certificates stay in SSM until the rotation's second roll has finished.
         var former = $"{lost.Names.Tls}/{newest - 1}/";
         var isInSecondRoll = lost.There.Any(name => name.StartsWith(former, StringComparison.Ordinal));
         return isInSecondRoll

@@ -12,18 +12,18 @@ using Quorum.Status;
 
 namespace Quorum.Smoke;
 
-/// <summary>Proves that the running cluster is what was asked for.</summary>
+/// <summary>Verifies that the running cluster is in the expected state.</summary>
 internal record SmokeCommand(string Root, string? Since, bool WriteProbe) : Command
 {
-    /// <summary>The write probe makes an index. So with it, only a dry run may run beside a roll.</summary>
+    /// <summary>The write probe creates an index, so it counts as a change. During a roll, such a test can only be a dry run.</summary>
     public override Effect Effect => WriteProbe ? Effect.ChangesCluster : Effect.Reads;
 
-    /// <summary>Only a test with the write probe is recorded, and only that removes a probe's index.</summary>
+    /// <summary>An interrupted test is finished with the write probe on, because only the probe deletes leftover probe indices.</summary>
     public override Advice Finish => Advice.To("Smoke").With("--write-probe", "true");
 
     /// <summary>
-    /// A deployment's test expects what this checkout has, and waits neither for a forecast nor for the drift. Any other
-    /// expects what was deployed.
+    /// True if the test is part of a deployment. It then compares the cluster with this checkout, and skips the capacity forecast and the
+    /// drift check. Otherwise it compares the cluster with what was last deployed.
     /// </summary>
     protected virtual bool TestsTheCheckout => false;
 
@@ -37,7 +37,7 @@ internal record SmokeCommand(string Root, string? Since, bool WriteProbe) : Comm
 
     public override void Check() => ReadResult(Root, Since);
 
-    /// <summary>A check that fails has its own remedy, and the probe has removed its index.</summary>
+    /// <summary>Returns false, because a failed check has its own remedy and the probe has already deleted its index.</summary>
     public override Task<bool> LeavesWorkAsync(CommandRun run, Exception failure) => Task.FromResult(false);
 
     /// <exception cref="StageException">A check has failed. The evidence is the <see cref="SmokeResult"/>.</exception>
@@ -45,7 +45,7 @@ internal record SmokeCommand(string Root, string? Since, bool WriteProbe) : Comm
 
     public override Task<StageOutcome> PreviewAsync(CommandRun run) => TestAndReportAsync(run, writes: false);
 
-    /// <summary>Returns the digest of the image that must run, or null when any may.</summary>
+    /// <summary>Returns the digest of the image that must be running, or null if any image is accepted.</summary>
     protected virtual string? ExpectedDigest(CommandRun run) => (run.Results.Held?.Image ?? run.Results.Pushed)?.Digest;
 
     /// <summary>Returns an earlier result to compare with, or null.</summary>
@@ -83,13 +83,13 @@ internal record SmokeCommand(string Root, string? Since, bool WriteProbe) : Comm
         var stage = new SmokeStage(client, run.Context.Clock, writer) { LooksOnce = LeavingSlots.AreIn(cluster.Infra) };
         var testing = stage.TestAsync(expected with { Version = version }, ExpectAgainAsync, run.Progress, run.Cancellation);
 
-        // This read starts while the checks still look for a member, so that both share the bastion's next command.
+        // Start this read while the checks are still looking for a node, so that both requests share one command on the bastion.
         var endings = new EndingsReader(cluster).ReadAsync(run.Cancellation);
         var result = await testing;
         if (cluster.Kibana is { } kibana)
             result = result with { Checks = [.. result.Checks, await kibana.CheckAsync(version, run.Cancellation)] };
 
-        // An alarm speaks of the minutes before. So it is only a warning, and is not read after a roll.
+        // An alarm reflects the past few minutes, not the current state. Alarms are therefore only warnings, and ignored after a roll.
         var alarms = digest is null ? await cluster.Status.AlarmsAsync(run.Cancellation) : [];
         var doubts = run.Settings.KnownVersions.Doubts(version, run.Context.Clock.Now);
 
@@ -119,7 +119,7 @@ internal record SmokeCommand(string Root, string? Since, bool WriteProbe) : Comm
         {
             var outcome = result.Outcome(earlier);
             var unfinished = new ShapeChange(run.Context, cluster).Unfinished([]);
-            return unfinished is null ? outcome : outcome.Warn($"being reshaped: {unfinished}");
+            return unfinished is null ? outcome : outcome.Warn($"the cluster is being reshaped: {unfinished}");
         }
         catch (StageException failed)
         {
@@ -132,8 +132,8 @@ internal record SmokeCommand(string Root, string? Since, bool WriteProbe) : Comm
     }
 
     /// <summary>
-    /// Returns a cause whose remedy replaces those of the checks. During a reshaping theirs would do harm: they clear
-    /// the settings that keep copies and votes off a leaving slot.
+    /// Returns the root cause of the failed checks, whose advice replaces the checks' own advice. During a reshaping, the checks' advice
+    /// would be harmful: it clears the allocation and voting exclusions of a slot that is being removed.
     /// </summary>
     private static async Task<Problem?> FindCauseAsync(ProvisionedCluster cluster, CancellationToken cancellation)
     {

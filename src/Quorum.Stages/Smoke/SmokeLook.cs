@@ -14,20 +14,23 @@ using Quorum.Status;
 namespace Quorum.Smoke;
 
 /// <summary>
-/// A smoke test outside of a deployment. It expects what was deployed, whatever the checkout has, and blames nothing on
-/// a cluster that another run is changing.
+/// A smoke test outside a deployment. It compares the cluster with what was deployed, not with the checkout. If checks fail while another
+/// run is changing the cluster, it waits for that run and tests again.
 /// </summary>
-/// <param name="test">Tests a cluster that should run a version.</param>
+/// <param name="test">Tests a cluster against the expected Elasticsearch version.</param>
 internal sealed class SmokeLook(CommandRun run, Func<ProvisionedCluster, string, Task<StageOutcome>> test)
 {
     private readonly OtherRun _other = new(run.Context);
 
-    /// <summary>One patience covers all other runs, because a queue of deployments could hold the test up for ever.</summary>
+    /// <summary>
+    /// When the test first waited for another run. One timeout covers all waits, so that a queue of deployments cannot delay the test
+    /// forever.
+    /// </summary>
     private DateTimeOffset? _waitsSince;
 
     public async Task<StageOutcome> RunAsync(ProvisionedCluster cluster)
     {
-        // A roll may end while the checks run, so the lock is read before and after them.
+        // A roll may finish while the checks run, so the lock is read both before and after the checks.
         var holder = await _other.HolderAsync(run.Cancellation);
         try
         {
@@ -56,7 +59,7 @@ internal sealed class SmokeLook(CommandRun run, Func<ProvisionedCluster, string,
         return outcome.With([.. Deployed(), .. await ReadRoomAndDriftAsync(cluster)]);
     }
 
-    /// <summary>An upgrade that has halted can only go on, so the highest version is the one that all should run.</summary>
+    /// <summary>Returns the highest deployed version. All nodes should run it, because a halted upgrade cannot be rolled back.</summary>
     private async Task<string> DeployedVersionAsync()
     {
         var versions = await run.Context.DeployedImages.VersionsAsync(run.Cancellation);
@@ -79,7 +82,10 @@ internal sealed class SmokeLook(CommandRun run, Func<ProvisionedCluster, string,
         return [.. room.Facts, .. drift.Facts];
     }
 
-    /// <summary>One failed check must not hide a disk that fills. A cluster without a master is not asked again.</summary>
+    /// <summary>
+    /// Prints the capacity and drift reports after a failed check, so that the failure does not hide a filling disk. Does nothing if the
+    /// cluster has no master.
+    /// </summary>
     private async Task SayWhatElseIsKnownAsync(ProvisionedCluster cluster, Exception failure)
     {
         if (failure is not StageException { Evidence: SmokeResult result } || !result.Checks.Any(HasAMaster)) return;
@@ -91,12 +97,12 @@ internal sealed class SmokeLook(CommandRun run, Func<ProvisionedCluster, string,
 
     private async Task RequireEndAsync(string holder)
     {
-        run.Output.Say($"{holder} is changing the cluster, so these checks count for nothing. They run again afterwards.");
+        run.Output.Say($"{holder} is changing the cluster, so the failed checks are ignored. They run again after that change.");
         _waitsSince ??= run.Context.Clock.Now;
         var left = OtherRun.Patience - (run.Context.Clock.Now - _waitsSince.Value);
         if (left > TimeSpan.Zero && await _other.AwaitEndAsync(holder, left, run.Cancellation)) return;
 
-        run.Results.Busy = $"Nothing was judged, because {holder} is changing the cluster.";
-        throw new StageException(run.Results.Busy, $"{Advice.Status} shows how far it is; afterwards, {Advice.Again}");
+        run.Results.Busy = $"The smoke test has no result, because {holder} is changing the cluster.";
+        throw new StageException(run.Results.Busy, $"check the other run's progress with {Advice.Status}; afterwards, {Advice.Again}");
     }
 }

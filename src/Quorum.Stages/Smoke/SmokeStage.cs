@@ -56,7 +56,7 @@ public sealed record SmokeResult(string ClusterName, DateTimeOffset At, TimeSpan
         var lines = failed.Select(check => $"{check.Name}: {check.Evidence}").Concat(changes);
         return new StageException(
             failed.Count == 0
-                ? "The smoke test could check nothing."
+                ? "The smoke test could not run any of its checks."
                 : string.Join(Environment.NewLine, lines),
             string.Join(Environment.NewLine, failed.Select(check => $"{check.Name}: {check.Remedy}")))
         {
@@ -99,7 +99,7 @@ public sealed class SmokeStage(ElasticsearchClient client, IClock clock, Elastic
         await foreach (var _ in new Wait("the checks to pass", Deadline, Pause, clock).LooksAsync(cancellation))
         {
             if (++attempt > 1) expected = await again();
-            progress.Report(new("cluster", attempt == 1 ? "looking" : $"looking again ({attempt})", Detail: why));
+            progress.Report(new("cluster", attempt == 1 ? "checking" : $"checking again (attempt {attempt})", Detail: why));
             seen = await SmokeObservation.ReadAsync(client, expected.Tls, clock.Now, cancellation);
             // Repeats all checks, because the result must describe one moment.
             var judged = SmokeChecks.Judge(seen, expected).ToList();
@@ -119,7 +119,7 @@ public sealed class SmokeStage(ElasticsearchClient client, IClock clock, Elastic
     }
 
     private async Task<Finding> ProbeAsync(SmokeObservation seen, CancellationToken cancellation) =>
-        writer is null ? Finding.Skip("this profile only reads (WriteProbe = false)")
-        : seen.Master.Value is null ? Finding.Skip("there is no elected master to make an index")
+        writer is null ? Finding.Skip("this profile's smoke test is read-only (WriteProbe = false)")
+        : seen.Master.Value is null ? Finding.Skip("there is no elected master to create the test index")
         : await new WriteProbe(writer, clock) { Nodes = seen.Nodes.Value ?? [] }.RunAsync(seen.Zones, cancellation);
 }

@@ -20,7 +20,7 @@ public sealed class WriteProbe(ElasticsearchClient client, IClock clock)
     private static readonly TimeSpan GreenWithin = TimeSpan.FromSeconds(30);
 
     internal const string Remedy =
-        "GET /_cluster/health/quorum-smoke-* and /_cluster/allocation/explain; when a copy lacks a document, check its node's disk";
+        "check GET /_cluster/health/quorum-smoke-* and /_cluster/allocation/explain; if a copy lacks a document, check its node's disk";
 
     /// <summary>The cluster's nodes, so that the index can be placed among different versions.</summary>
     internal IReadOnlyList<NodeInfo> Nodes { get; init; } = [];
@@ -57,11 +57,11 @@ public sealed class WriteProbe(ElasticsearchClient client, IClock clock)
         foreach (var (id, refusal) in items)
             if (refusal is not null)
                 return Finding.Fail($"write of {id} refused: {refusal}");
-        if (items.Count != Documents) return Finding.Fail($"{items.Count} answers to {Documents} writes");
+        if (items.Count != Documents) return Finding.Fail($"Elasticsearch returned {items.Count} results for {Documents} writes");
 
         var searches = placed.Select(copy => client.SearchAsync(index, "probe", index, Documents, copy.NodeId!, cancellation)).ToList();
         var (copies, found) = (await EveryCopy.ReadAsync(client, placed, [.. written.Keys], cancellation), await Task.WhenAll(searches));
-        if (copies.Count < 2) return Finding.Fail($"{copies.Count} started copies, expected 2");
+        if (copies.Count < 2) return Finding.Fail($"the test index has {copies.Count} started copies, expected 2");
         var probedZones = copies.Select(copy => zones.GetValueOrDefault(copy.NodeName, "")).Distinct().ToList();
         if (probedZones.Count < 2) return Finding.Fail($"both copies are in zone {probedZones[0]}");
         foreach (var (copy, hits) in copies.Zip(found))
@@ -69,7 +69,7 @@ public sealed class WriteProbe(ElasticsearchClient client, IClock clock)
             var wrong = written.Count(pair =>
                 copy.Content.GetValueOrDefault(pair.Key) is not { } text
                 || !JsonNode.DeepEquals(JsonNode.Parse(text), JsonNode.Parse(pair.Value)));
-            if (wrong > 0) return Finding.Fail($"the copy on {copy.NodeName} lacks or differs in {wrong} of {Documents} documents");
+            if (wrong > 0) return Finding.Fail($"{wrong} of {Documents} documents are missing or different in the copy on {copy.NodeName}");
             if (hits != Documents) return Finding.Fail($"a search on {copy.NodeName} finds {hits} of {Documents} documents");
         }
         await client.DeleteDocumentAsync(index, "doc-1", refresh: true, cancellation);

@@ -36,7 +36,8 @@ public sealed class ClusterSnapshots(ElasticsearchClient client, RepositoryGoal 
         {
             throw new StageException(
                 $"The snapshot repository {goal.Name} cannot be used: the nodes lack the plugin that Elasticsearch 7 needs for S3.",
-                $"add the line repository-s3 to images/elasticsearch/plugins.txt, then {Advice.Deploy} with the version that runs now",
+                $"add the line repository-s3 to images/elasticsearch/plugins.txt, "
+                    + $"then deploy the Elasticsearch version that is running now: {Advice.Deploy}",
                 e);
         }
         catch (ElasticsearchException e)
@@ -47,11 +48,11 @@ public sealed class ClusterSnapshots(ElasticsearchClient client, RepositoryGoal 
 
     private Remedy WayToUseIt()
     {
-        if (goal.Type != "s3") return $"{Advice.Deploy} rolls the slots to a revision with the shared folder, then {Advice.Snapshot}";
+        if (goal.Type != "s3") return $"mount the shared snapshot folder on all slots with {Advice.Deploy}, then {Advice.Snapshot}";
         if (goal.Name == RepositoryGoal.BackupName)
-            return $"{Advice.Verify} writes the policies that the bucket and its key need; add them, then {Advice.Snapshot}";
-
-        return $"check the task role's rights on the bucket ({Advice.Plan} lists them) and that the slots reach S3, then {Advice.Snapshot}";
+            return $"generate the policies for the bucket and its key with {Advice.Verify}; add them, then {Advice.Snapshot}";
+        return $"check the task role's permissions on the bucket with {Advice.Plan}; "
+            + $"check that the slots can reach S3, then {Advice.Snapshot}";
     }
 
     // On a node without rights to the bucket, every future snapshot of its shards would fail.
@@ -66,7 +67,7 @@ public sealed class ClusterSnapshots(ElasticsearchClient client, RepositoryGoal 
             : throw new StageException(
                 $"The snapshot repository {goal.Name} was verified by {string.Join(", ", verified)}, but not by "
                     + $"{string.Join(", ", blind)}.",
-                $"look at these nodes' logs for repository_verification_exception, then {Advice.Snapshot}");
+                $"search the failing nodes' logs for repository_verification_exception, then {Advice.Snapshot}");
     }
 
     // Distributions without x-pack have no snapshot lifecycle management.
@@ -77,7 +78,7 @@ public sealed class ClusterSnapshots(ElasticsearchClient client, RepositoryGoal 
             return ($"skipped: this Elasticsearch has no snapshot lifecycle management; schedule {Advice.Snapshot} instead", false);
 
         var (text, isChanged) = await new SnapshotPolicies(client, goal).EnsureAsync(await present, cancellation);
-        return (mode == "RUNNING" ? text : $"{text}; SLM is {mode}: nothing is taken until POST /_slm/start", isChanged);
+        return (mode == "RUNNING" ? text : $"{text}; SLM is {mode}: no scheduled snapshot is taken until POST /_slm/start", isChanged);
     }
 
     /// <summary>Newest complete snapshot of the whole cluster; null when there is none, or no repository.</summary>
@@ -167,16 +168,16 @@ public sealed class ClusterSnapshots(ElasticsearchClient client, RepositoryGoal 
 
     private StageException NotTaken(string name, ElasticsearchException cause) => new(
         $"Snapshot {goal.Name}/{name} could not be taken: {cause.Message}",
-        $"{Advice.Status} shows the cluster's state; then {Advice.Snapshot}",
+        $"check the cluster's state with {Advice.Status}; then {Advice.Snapshot}",
         cause);
 
     private SnapshotInfo Judge(SnapshotInfo taken) => taken.Complete
         ? taken
         : throw new StageException(
-            $"Snapshot {goal.Name}/{taken.Snapshot} ended {taken.State}: {taken.FailedShards} of {taken.Shards} shards failed."
+            $"Snapshot {goal.Name}/{taken.Snapshot} finished as {taken.State}: {taken.FailedShards} of {taken.Shards} shards failed."
                 + (taken.State == "PARTIAL" ? $" It lacks {RestoreSelection.Listed(taken.Incomplete)}; all other indices are saved." : ""),
-            $"{Advice.Status} says why a shard is missing\n"
-                + $"{Advice.To("Curl", $"/_snapshot/{goal.Name}/{taken.Snapshot}")} lists the failures; then {Advice.Snapshot}");
+            $"find out why a shard is missing with {Advice.Status}\n"
+                + $"list the failures with {Advice.To("Curl", $"/_snapshot/{goal.Name}/{taken.Snapshot}")}; then {Advice.Snapshot}");
 }
 
 /// <param name="Nodes">Names of the nodes that verified it.</param>

@@ -4,23 +4,23 @@ using Quorum.Foundation;
 namespace Quorum.Snapshots;
 
 /// <summary>
-/// Makes up for a snapshot that a restart has cut short. A rollback waits for no snapshot, a roll interrupts a backup when it finds no
-/// gap, and any snapshot can begin between the last poll and a stop.
+/// Takes a new snapshot if a node restart left the last one partial. This can happen because a rollback does not wait for snapshots,
+/// because a roll found no gap between backups, or because a snapshot began between the last poll and a node's stop.
 /// </summary>
 internal sealed class CutSnapshot(ClusterSnapshots snapshots)
 {
     private const string Reason = "after-roll";
 
-    /// <summary>The roll has failed, and its report must not wait for a snapshot. Elasticsearch finishes it alone.</summary>
+    /// <summary>Starts a replacement snapshot after a failed roll. Does not wait for it, so that the failure is reported at once.</summary>
     public async Task BeginAnotherAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
     {
         if (await snapshots.NewestIfPartialAsync(cancellation) is not { } cut) return;
 
         var another = await snapshots.BeginAsync(Reason, indices: null, notes: null, cancellation);
-        progress.Report(new($"snapshot {cut}", $"lacks shards, so the snapshot {another} was begun"));
+        progress.Report(new($"snapshot {cut}", $"lacks shards, so the new snapshot {another} was started"));
     }
 
-    /// <summary>The roll has succeeded, so a failure here is only a warning.</summary>
+    /// <summary>Takes a replacement snapshot after a successful roll. If the snapshot fails, the outcome only gets a warning.</summary>
     public async Task<StageOutcome> ReplaceAsync(StageOutcome rolled, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
         string? cut = null;
@@ -30,14 +30,14 @@ internal sealed class CutSnapshot(ClusterSnapshots snapshots)
             if (cut is null) return rolled;
 
             var whole = await snapshots.TakeOrAdoptAsync(Reason, progress, cancellation);
-            return rolled.Warn($"snapshot {cut} lacks shards, so the whole snapshot {whole.Snapshot} was taken");
+            return rolled.Warn($"snapshot {cut} lacks shards, so the complete snapshot {whole.Snapshot} was taken");
         }
         catch (Exception failure) when (failure is StageException or ElasticsearchException)
         {
-            // A repository that is missing or cannot be read is the smoke test's business.
+            // A missing or unreadable repository is ignored here, because the smoke test reports it.
             return cut is null
                 ? rolled
-                : rolled.Warn($"snapshot {cut} lacks shards. {failure.Message} Take one: {Advice.Snapshot}");
+                : rolled.Warn($"snapshot {cut} lacks shards. {failure.Message} Take a new snapshot: {Advice.Snapshot}");
         }
     }
 }

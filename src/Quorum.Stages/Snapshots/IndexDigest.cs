@@ -43,7 +43,7 @@ public sealed record IndexDigest(long Count, string Sha256)
             ? digest
             : throw new StageException(
                 $"Index {index} has more than {MostDocuments} documents.",
-                $"choose a smaller one: {Advice.To("RestoreDrill").With("--drill-index", "NAME")}");
+                $"choose a smaller index: {Advice.To("RestoreDrill").With("--drill-index", "NAME")}");
 
     /// <summary>Systems Manager keeps the output of a command, so the bastion makes the same sum with digest.py.</summary>
     private static Task<IndexDigest> OnTheBastionAsync(ElasticsearchClient client, string index, long most, CancellationToken cancellation)

@@ -11,7 +11,7 @@ public sealed class GitHubActions(Func<string, string?> variable, TextWriter out
     /// <summary>GitHub drops a larger summary completely.</summary>
     public const int MaxSummaryBytes = 1024 * 1024;
 
-    private const string Cut = "\n\n*(cut: the whole report is in the run's artifacts)*\n";
+    private const string Cut = "\n\n*(truncated: the full report is in the run's artifacts)*\n";
 
     public bool IsActive => variable("GITHUB_ACTIONS") == "true";
 

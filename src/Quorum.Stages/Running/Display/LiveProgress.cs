@@ -6,21 +6,24 @@ using Spectre.Console;
 namespace Quorum.Reporting;
 
 /// <summary>
-/// Shows a stage's progress. A terminal gets one line, updated in place, that is gone with the stage. Elsewhere there is a line now and
-/// then, so that a CI log shows life. When everything is asked for, each change of an item is a line of its own.
+/// Shows a stage's progress. A terminal gets one line that is updated in place and removed when the stage finishes. A CI log gets a line at
+/// intervals, to show that the job is alive. In verbose mode, each state change of an item gets its own line.
 /// </summary>
 public sealed class LiveProgress : IProgress<StageProgress>
 {
-    /// <summary>Time between two lines of an item that only moves on; and between any two lines, unless everything is asked for.</summary>
+    /// <summary>
+    /// The minimum time between log lines. The first value applies in verbose mode, to an item whose state has not changed. The second
+    /// applies in normal mode, to all lines.
+    /// </summary>
     private static readonly TimeSpan LineEvery = TimeSpan.FromSeconds(15), AnyLineEvery = TimeSpan.FromSeconds(30);
 
     /// <summary>Updates the time on the screen while nothing is reported, e.g. during the minutes in which a node stops.</summary>
     private static readonly TimeSpan DrawEvery = TimeSpan.FromSeconds(1);
 
-    /// <summary>A log gets a line after this much silence. That leaves the timer some seconds to be late, and still keeps 30.</summary>
+    /// <summary>A log gets a line after this much silence. The gap then stays below 30 s even if the timer fires late.</summary>
     private static readonly TimeSpan LongestSilence = TimeSpan.FromSeconds(25);
 
-    /// <summary>Most waits end sooner, and would only flicker.</summary>
+    /// <summary>A wait is only shown after this delay. Most waits are shorter and would make the display flicker.</summary>
     private static readonly TimeSpan WaitShownAfter = TimeSpan.FromSeconds(2);
 
     private readonly ConcurrentDictionary<Wait, DateTimeOffset> _waits = [];
@@ -40,12 +43,12 @@ public sealed class LiveProgress : IProgress<StageProgress>
     internal bool DrawsInPlace { get; init; } = true;
 
     /// <summary>Runs the work and shows its progress on the console.</summary>
-    /// <param name="everything">Each item, and not only the one under way.</param>
+    /// <param name="everything">True to show every item, not only the current one.</param>
     public static Task<T> RunAsync<T>(
         IAnsiConsole console, IClock clock, Func<IProgress<StageProgress>, Task<T>> work, bool everything = true) =>
         new LiveProgress(console, clock, everything).ShowAsync(name: null, work);
 
-    /// <param name="name">Of work that must never be silent for long; null for other work.</param>
+    /// <param name="name">The name to print in periodic "still working" lines, or null to print no such lines.</param>
     internal async Task<T> ShowAsync<T>(string? name, Func<LiveProgress, Task<T>> work)
     {
         Wait.UnderWay.Value = _waits;
@@ -57,7 +60,7 @@ public sealed class LiveProgress : IProgress<StageProgress>
 
     public void Report(StageProgress value)
     {
-        // Redacted before the layout, which may cut the text.
+        // Redact before the layout, which may truncate a secret so that it no longer matches.
         if (value.Detail is { } detail) value = value with { Detail = Redaction.Shared.Apply(detail) };
         lock (_lock)
         {
@@ -89,7 +92,7 @@ public sealed class LiveProgress : IProgress<StageProgress>
         }
     }
 
-    /// <summary>Redraws the line on a terminal, or ends a long silence with what is going on.</summary>
+    /// <summary>Redraws the line on a terminal, or prints the current activity after a long silence.</summary>
     internal void Tick(string? name)
     {
         lock (_lock)
@@ -104,15 +107,15 @@ public sealed class LiveProgress : IProgress<StageProgress>
         }
     }
 
-    /// <summary>The last report may be of something that has ended, so it is not shown as the present state.</summary>
+    /// <summary>Builds a "still working" line. It shows the last report with its age, because that step may have finished.</summary>
     private StageProgress StillWorking(string name, DateTimeOffset now)
     {
         var silence = Durations.Text(now - _reported);
-        var detail = _latest is null ? $"begun {silence} ago" : $"{silence} ago: {_latest.Item}: {State(_latest)}";
+        var detail = _latest is null ? $"started {silence} ago" : $"{silence} ago: {_latest.Item}: {State(_latest)}";
         return new(name, "still working", Detail: detail);
     }
 
-    /// <summary>The oldest wait, with what was reported during it; null when none has lasted.</summary>
+    /// <summary>Returns the oldest active wait with its latest progress, or null if no wait is long enough to show.</summary>
     private StageProgress? Waiting(DateTimeOffset now) =>
         _waits.ToArray().OrderBy(wait => wait.Value).FirstOrDefault() is ({ } wait, var began) && now - began >= WaitShownAfter
             ? wait.Describe(now - began) with { Detail = _latest is null || _reported < began ? null : _latest.Detail ?? State(_latest) }
@@ -148,7 +151,7 @@ public sealed class LiveProgress : IProgress<StageProgress>
         _live.UpdateTarget(new Text(line, new Style(Color.Aqua)));
     }
 
-    /// <summary>Exactly one line of the screen. What does not fit is cut: a line that wraps could not be replaced by the next.</summary>
+    /// <summary>Formats progress as one screen line. Long text is truncated, because a wrapped line cannot be updated in place.</summary>
     internal static string Row(StageProgress value, TimeSpan took, int width, bool unicode)
     {
         var time = $"  {Durations.Text(took)}";
@@ -164,6 +167,6 @@ public sealed class LiveProgress : IProgress<StageProgress>
         ? string.Create(CultureInfo.InvariantCulture, $"{Flat(value.State)} {100 * Math.Clamp(fraction, 0, 1):0} %")
         : Flat(value.State);
 
-    // A build step's instruction has several lines.
+    // Progress text can have several lines, for example an instruction of an image build.
     internal static string Flat(string? text) => string.Join(' ', (text ?? "").Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries));
 }

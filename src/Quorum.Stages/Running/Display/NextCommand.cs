@@ -8,13 +8,12 @@ namespace Quorum.Reporting;
 public static partial class NextCommand
 {
     /// <summary>
-    /// For a text that was written without knowing the run: adds the profile and the settings of the command line, so that each command
-    /// means the same cluster. Writes out <see cref="StageException.SameCommand"/>. The build does not need this: it has
-    /// <see cref="Advice"/>.
+    /// Adds this run's profile and command-line settings to each command in a text, so that the commands address the same cluster. Also
+    /// expands <see cref="StageException.SameCommand"/>. The build itself uses <see cref="Advice"/> instead.
     /// </summary>
     /// <param name="text">Any text, with or without <c>./build.sh Target</c>.</param>
     /// <param name="profile">Profile of this run.</param>
-    /// <param name="arguments">What this run was started with.</param>
+    /// <param name="arguments">The command-line arguments of this run.</param>
     public static string For(string text, string profile, IEnumerable<string> arguments)
     {
         var run = Setting.Run(profile, [.. arguments]);
@@ -26,7 +25,10 @@ public static partial class NextCommand
         .Select(option => option.Value.Split(' ', 2))
         .Aggregate(Advice.To(target), (advice, words) => advice.With(words[0], words.ElementAtOrDefault(1)));
 
-    /// <summary>Returns a step in parts. Its words are searched too, because released types carry their commands as text.</summary>
+    /// <summary>
+    /// Splits a step of advice into commands and prose. The prose is searched for commands too, because released public types store their
+    /// commands as plain text.
+    /// </summary>
     internal static IEnumerable<(bool IsCommand, string Text)> Parts(RemedyStep step) =>
         from part in step.Parts
         let text = part.ToString()
@@ -34,7 +36,7 @@ public static partial class NextCommand
         from piece in isOneCommand ? [(true, text)] : Parts(text)
         select piece;
 
-    /// <summary>The text in parts: what a person can copy into a terminal, and the words around it.</summary>
+    /// <summary>Splits a text into commands that a user can copy into a terminal, and the prose around them.</summary>
     internal static IEnumerable<(bool IsCommand, string Text)> Parts(string text)
     {
         var at = 0;
@@ -47,7 +49,7 @@ public static partial class NextCommand
         if (at < text.Length) yield return (false, text[at..]);
     }
 
-    // Targets and the path of Curl; looks ahead for the command's own options. The documentation is the same for all clusters.
+    // Matches the targets and Curl's path, and looks ahead for the options. Docs is excluded, because it needs no profile.
     [GeneratedRegex(
         @"\./build\.sh(?! Docs\b)(?: (?<target>[A-Z][A-Za-z]+))+(?: '?/[^\s,;]+)?"
         + @"(?=(?: (?<option>--[a-z-]+(?: (?:'[^']*'|[^\s,;'-][^\s,;')]*))?))*)")]
@@ -56,7 +58,7 @@ public static partial class NextCommand
     [GeneratedRegex(@"\./build\.sh \(again\)(?: (?<option>--[a-z-]+ [^\s,;]+))*")]
     private static partial Regex Same();
 
-    // Targets, parameters with their values, the page of Docs and the path of Curl.
+    // Matches a complete command: targets, options with their values, the page argument of Docs and the path argument of Curl.
     [GeneratedRegex(
         @"(?:git switch --detach [0-9a-f]+ && )?"
         + @"\./build\.sh(?: (?:Docs [a-z][a-z-]*|[A-Z][A-Za-z]+\b|'?/[^\s,;]+|--[a-z-]+(?: (?:'[^']*'|[^\s,;'-][^\s,;']*))?))*"

@@ -3,15 +3,13 @@ using System.Text;
 namespace Quorum.Running.Display;
 
 /// <summary>
-/// Keeps text from becoming a command of GitHub's runner, which obeys <c>::</c> at the start of a line and <c>##[</c>
-/// anywhere. The last character of either is written as JSON escapes it, so that JSON keeps its meaning.
+/// Prevents output from being read as a GitHub workflow command. The runner acts on <c>::</c> at the start of a line and on <c>##[</c>
+/// anywhere. The last character of each marker is written as a JSON escape, so JSON output keeps its meaning.
 /// </summary>
-/// <remarks>
-/// An intended command passes, if it is one call of <see cref="WriteLine(string)"/> with just that line.
-/// </remarks>
+/// <remarks>To send a workflow command on purpose, pass it as a single line to <see cref="WriteLine(string)"/>.</remarks>
 internal sealed class RunnerSafeWriter(TextWriter inner) : TextWriter
 {
-    /// <summary>Counts the characters of the present line after its indentation.</summary>
+    /// <summary>The number of characters in the current line, without its indentation.</summary>
     private long _length;
     private char _last;
     private char _beforeLast;

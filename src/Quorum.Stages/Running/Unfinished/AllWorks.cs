@@ -3,15 +3,15 @@ using Quorum.Foundation;
 namespace Quorum.Running.Unfinished;
 
 /// <summary>
-/// Every command that can be left unfinished, and what an arriving command does about it. The first rule that applies
-/// counts. A command for which none applies is refused, so a new one runs beside nothing until it stands here.
+/// Lists every command that can be left unfinished, with rules for how a later command handles that unfinished work. The first matching
+/// rule wins. If no rule matches, the later command is refused, so a newly written command must be added here.
 /// </summary>
 internal static class AllWorks
 {
-    /// <summary>These get data or nodes back, and nothing may keep them from it.</summary>
+    /// <summary>The commands that recover data or nodes. Unfinished work must never block them.</summary>
     private static readonly string[] Rescues = ["RenewCertificates", "RestoreData", "Snapshot", "StartSlots", "WipeSlot"];
 
-    /// <summary>These restart no node.</summary>
+    /// <summary>The commands that restart no node.</summary>
     private static readonly string[] Gentle =
         ["PushToEcr", "ProvisionInfra", "Smoke", "Application", "Reader", "Shipper", "Monitoring", "RestoreDrill", "MoveIn"];
 
@@ -22,18 +22,18 @@ internal static class AllWorks
 
     private static readonly MeetingRule AllowsDrills = Allows([.. Gentle, .. Rolls, "Drill"]);
 
-    /// <summary>These follow the rules of each row. They also hold for the work of a later release.</summary>
+    /// <summary>The fallback rules, checked after a row's own rules. They also cover unknown commands from a newer release.</summary>
     private static readonly MeetingRule[] ForAnyWork = [DroppedBy("Destroy"), Allows(Rescues)];
 
     public static IReadOnlyList<WorkKind> Table { get; } =
     [
-        new(["Deploy", "RollService"], "goes to what your checkout says", Cure.StoppedOrNewSlots,
+        new(["Deploy", "RollService"], "deploys what your checkout specifies", Cure.StoppedOrNewSlots,
             FinishedBy("RollService"), DroppedBy("Rollback"), AllowsRolls),
 
-        new(["PushToEcr", "ProvisionInfra"], "goes to what your checkout says", Cure.Nothing,
+        new(["PushToEcr", "ProvisionInfra"], "deploys what your checkout specifies", Cure.Nothing,
             FinishedBy("RollService"), AllowsRolls),
 
-        new(["Rollback"], "goes on to the last good revision", Cure.AnySlots,
+        new(["Rollback"], "continues to the last good revision", Cure.AnySlots,
             FinishedBy("Rollback"), DroppedBy("RollService"), Allows(Gentle)),
 
         new(["RefreshInstances"], "replaces the remaining instances", Cure.StoppedSlots, AllowsRolls),
@@ -43,28 +43,28 @@ internal static class AllWorks
         new(["RenewDue"], "restarts the remaining slots", Cure.StoppedSlots, FinishedBy("RollService"), AllowsRolls),
         new(["RotateSecrets"], "finishes the same rotation", Cure.RotatedSlots, AllowsRolls),
 
-        new(["WipeSlot"], "leaves a slot alone that has joined since", Cure.WipedSlot, AllowsRolls),
+        new(["WipeSlot"], "wipes the slot, unless it has joined in the meantime", Cure.WipedSlot, AllowsRolls),
 
         new(["StartSlots"], "starts the remaining slots", Cure.Nothing, AllowsRolls),
 
         new(["RenewCertificates"], "restarts the remaining slots", Cure.StoppedSlots, AllowsRolls),
 
-        new(["Drill"], "mends the damage, and does no more", Cure.DrillDamage, AllowsRolls),
+        new(["Drill"], "only repairs the drill's damage", Cure.DrillDamage, AllowsRolls),
 
         new(["Smoke"], "tests again", Cure.Nothing, AllowsDrills),
 
         new(["Snapshot"], "takes a new snapshot", Cure.Nothing, FinishedBy("Snapshot"), AllowsDrills),
 
-        new(["RestoreDrill"], "removes the copy, and drills again", Cure.Nothing, FinishedBy("RestoreDrill"), AllowsDrills),
+        new(["RestoreDrill"], "deletes the copy and repeats the drill", Cure.Nothing, FinishedBy("RestoreDrill"), AllowsDrills),
 
         new(["RestoreData"], "restores what is left", Cure.LostData,
-            DroppedBy("RestoreData").If("it restores all those indices under the same names", Overlaps.CoversTheRestore),
+            DroppedBy("RestoreData").If("it restores all the same indices under the same names", Overlaps.CoversTheRestore),
             AllowsRolls),
 
         new(["MoveIn"], "finishes the round", Cure.Nothing,
-            FinishedBy("MoveIn").If("it is a later round of that move", Overlaps.IsALaterRound),
-            Refuses("MoveIn").If("it would follow a last round that has begun to allow writes", Overlaps.MeetsTheRelease),
-            DroppedBy("MoveIn").If("it is any other round of that move, or gives it up", Overlaps.IsTheSameMove),
+            FinishedBy("MoveIn").If("it is a later round of the same move", Overlaps.IsALaterRound),
+            Refuses("MoveIn").If("the move's last round has already begun to allow writes", Overlaps.MeetsTheRelease),
+            DroppedBy("MoveIn").If("it is any other round of the same move, or abandons the move", Overlaps.IsTheSameMove),
             AllowsRolls),
 
         Login("Application"),
@@ -72,13 +72,13 @@ internal static class AllWorks
         Login("Shipper"),
         Login("Monitoring"),
 
-        // New volumes beside the flag of a cluster that has formed would never form one.
-        new(["Destroy"], "goes on", Cure.Everything,
+        // A deletion of all data must finish first. While the bootstrap flag exists, nodes on new volumes never form a cluster.
+        new(["Destroy"], "resumes", Cure.Everything,
             Refuses("ProvisionInfra", "Destroy").If("all data is being deleted", Overlaps.MeetsTheDeletion),
             FinishedBy("Destroy"), DroppedBy("RollService"), Allows(Gentle)),
     ];
 
-    /// <param name="arriving">The arriving command with its options. Each stage of a deployment arrives by itself.</param>
+    /// <param name="arriving">The new command with its options. Each stage of a deployment is checked separately.</param>
     public static Meeting Meet(Advice arriving, WorkRecord earlier)
     {
         if (earlier.Is(arriving)) return Meeting.Resumes;
@@ -91,10 +91,13 @@ internal static class AllWorks
 
     private static WorkKind? KindOf(WorkRecord work) => Table.FirstOrDefault(kind => kind.Commands.Contains(work.Command));
 
-    /// <summary>Half a login, or half a rotation, does not say which of the two users the clients have.</summary>
+    /// <summary>
+    /// Returns the rules for a login command. After an interrupted change, it is unknown which of the login's two users the clients use, so
+    /// rotating or retiring the login is refused.
+    /// </summary>
     private static WorkKind Login(string command) => new([command], "finishes the same change", Cure.Nothing,
-        Refuses(command).If("it rotates or retires that login", Overlaps.RotatesTheLogin),
-        DroppedBy(command).If("it removes that login, or sets it outside a rotation", Overlaps.ReplacesTheLogin),
+        Refuses(command).If("it rotates or retires the same login", Overlaps.RotatesTheLogin),
+        DroppedBy(command).If("it removes the same login, or sets it outside a rotation", Overlaps.ReplacesTheLogin),
         AllowsDrills);
 
     private static MeetingRule FinishedBy(string command) => new(Meeting.Resumes, [command]);

@@ -1,32 +1,32 @@
 namespace Quorum.Running.Unfinished;
 
 /// <summary>
-/// The problems that finishing an interrupted command would end. When the cluster has one, <c>Status</c> advises that command
-/// in the place of a runbook.
+/// The cluster problems that are fixed by finishing an interrupted command. For such a problem, <c>Status</c> recommends the command
+/// instead of a runbook.
 /// </summary>
 internal enum Cure
 {
     Nothing,
 
-    /// <summary>The work starts stopped slots, also while there is no master.</summary>
+    /// <summary>The command starts stopped slots, even if there is no master.</summary>
     StoppedSlots,
 
-    /// <summary>The work starts stopped slots, and forms a cluster that never had a master.</summary>
+    /// <summary>The command starts stopped slots, and forms the cluster if it never had a master.</summary>
     StoppedOrNewSlots,
 
-    /// <summary>The work brings slots back, whatever their last revision has done to them.</summary>
+    /// <summary>The command recovers slots, including slots that their last revision has broken.</summary>
     AnySlots,
 
-    /// <summary>The work ends a rotation, and starts stopped slots of a cluster that answers.</summary>
+    /// <summary>The command finishes a rotation, and starts stopped slots if the cluster responds.</summary>
     RotatedSlots,
 
-    /// <summary>The work lets its own slot join, and starts stopped slots of a cluster that answers.</summary>
+    /// <summary>The command makes the wiped slot join, and starts stopped slots if the cluster responds.</summary>
     WipedSlot,
 
     DrillDamage,
 
     LostData,
 
-    /// <summary>No cluster is left that could have a problem.</summary>
+    /// <summary>The command destroys the cluster, so no problem remains.</summary>
     Everything,
 }

@@ -1,15 +1,15 @@
 namespace Quorum.Running.Unfinished;
 
 /// <summary>
-/// What a command does about work that an earlier run has left unfinished. Where the stages of a deployment differ, the
-/// value that stands last here counts.
+/// How a command handles work that an earlier run left unfinished. If the stages of a deployment return different values, the value that is
+/// declared last wins.
 /// </summary>
 internal enum Meeting
 {
     /// <summary>The command does its own work, and the earlier work stays recorded.</summary>
     Leaves,
 
-    /// <summary>The command goes somewhere else, so the earlier work will not be finished.</summary>
+    /// <summary>The command has a different goal and abandons the earlier work.</summary>
     Drops,
 
     /// <summary>The command finishes the earlier work.</summary>

@@ -2,10 +2,10 @@ using Quorum.Foundation;
 
 namespace Quorum.Running.Unfinished;
 
-/// <summary>The conditions of <see cref="AllWorks"/>. Each compares an arriving command with an unfinished one.</summary>
+/// <summary>The conditions used in <see cref="AllWorks"/>. Each compares a new command with an unfinished command.</summary>
 internal static class Overlaps
 {
-    /// <summary>A Destroy notes this goal before it deletes the cluster's volumes.</summary>
+    /// <summary>Destroy records this goal before it deletes the cluster's volumes.</summary>
     public const string DeletingTheData = "deleting the data";
 
     private const string LoginAction = "--login-action", LastRound = "--move-last", Indices = "--restore-indices";
@@ -24,11 +24,16 @@ internal static class Overlaps
         return Agree(arriving, earlier, "--restore-prefix") && begun.All(asked.Contains);
     }
 
-    /// <summary>A command that gives up means every move, as far as its options do not narrow that.</summary>
+    /// <summary>
+    /// Returns true if both commands refer to the same move. With <c>--move-give-up</c>, an omitted option matches any value.
+    /// </summary>
     public static bool IsTheSameMove(Advice arriving, WorkRecord earlier) => MoveOptions.All(option =>
         Agree(arriving, earlier, option) || (ValueOf(arriving, GiveUp) is not null && ValueOf(arriving, option) is null));
 
-    /// <summary>A later round does all that an earlier one has left. Only a last round finishes a last round.</summary>
+    /// <summary>
+    /// Returns true if the new round of a move completes the interrupted round. Any later round does, except that a round with
+    /// <c>--move-last</c> is only completed by another such round.
+    /// </summary>
     public static bool IsALaterRound(Advice arriving, WorkRecord earlier)
     {
         var isLast = arriving.Options.Any(option => option.Name == LastRound);

@@ -3,13 +3,13 @@ using Quorum.Settings;
 
 namespace Quorum.Running.Unfinished;
 
-/// <summary>Turns a command and its settings back into the options that were typed, for the record.</summary>
+/// <summary>Converts a command and its settings back into command-line options, for the record of work in progress.</summary>
 internal static class TypedOptions
 {
-    /// <summary>A consent is given for one run. The root and a file to compare with belong to one machine.</summary>
+    /// <summary>The options that are never recorded. A confirmation is valid for only one run, and paths for only one machine.</summary>
     private static readonly string[] NeverKept = ["Confirm", "Root", "Since"];
 
-    /// <summary>Returns the command's target with those of its options that were given.</summary>
+    /// <summary>Returns the command's target with the options that the user specified.</summary>
     public static Advice Of(Command command)
     {
         var type = command.GetType();
@@ -33,8 +33,8 @@ internal static class TypedOptions
     }
 
     /// <summary>
-    /// Returns the settings that say where this run goes. <c>--skip-rules</c> and <c>--allow</c> are not among them:
-    /// the next person must judge for themselves whether a guard may be passed.
+    /// Returns the settings that determine this run's goal. <c>--skip-rules</c> and <c>--allow</c> are omitted, because whoever resumes the
+    /// run must decide again whether to override a guard.
     /// </summary>
     public static IReadOnlyList<WorkOption> Of(QuorumSettings settings, Advice command)
     {

@@ -3,8 +3,8 @@ using Quorum.Clients.Changes;
 namespace Quorum.Running.Unfinished;
 
 /// <summary>
-/// One command's place in the record of what is under way. The record is written just before the command's first write,
-/// so a command that is refused earlier leaves none. Only the holder of the lock uses this class.
+/// A command's entry in the record of work in progress. The entry is saved just before the command's first change, so a command that is
+/// refused earlier leaves no entry. Only the holder of the cluster's lock uses this class.
 /// </summary>
 internal sealed class Work
 {
@@ -17,8 +17,8 @@ internal sealed class Work
     private Change _change;
     private bool _isForgotten;
 
-    /// <param name="found">What earlier runs have left, with the newest first.</param>
-    /// <param name="meet">Says what this command does about each of them.</param>
+    /// <param name="found">The unfinished work of earlier runs, newest first.</param>
+    /// <param name="meet">Decides how this command handles each unfinished entry.</param>
     public Work(WorkStore store, WorkRecord own, IReadOnlyList<WorkRecord> found, Func<WorkRecord, Meeting> meet)
     {
         _store = store;
@@ -34,27 +34,25 @@ internal sealed class Work
 
     private Work() => _met = _found.ToLookup(_ => Meeting.Leaves);
 
-    /// <summary>Stands in where nothing is recorded: in a dry run, and for a command that only reads.</summary>
+    /// <summary>An instance that records nothing, for dry runs and read-only commands.</summary>
     public static Work None { get; } = new();
 
-    /// <summary>
-    /// The record of the earlier run of this command that this run finishes. It is null in a first run.
-    /// </summary>
+    /// <summary>The record of the interrupted run that this run resumes, or null in a first run.</summary>
     public WorkRecord? Resumed { get; }
 
-    /// <summary>This run has changed the cluster.</summary>
+    /// <summary>True if this run has changed the cluster.</summary>
     public bool HasChanged => _change == Change.Lasts;
 
-    /// <summary>This run has changed the cluster, or an earlier run of the same work may have.</summary>
+    /// <summary>True if this run has changed the cluster, or resumes a run that may have changed it.</summary>
     public bool MayHaveChanged => HasChanged || _met[Meeting.Resumes].Any();
 
-    /// <summary>Shows a line to the person.</summary>
+    /// <summary>Shows a message to the user.</summary>
     public Action<string> Say { get; set; } = _ => { };
 
-    /// <summary>Returns the earlier works about which this command does the given thing.</summary>
+    /// <summary>Returns the unfinished entries that this command handles in the specified way.</summary>
     public IReadOnlyList<WorkRecord> Met(Meeting how) => [.. _met[how]];
 
-    /// <summary>Notes where the work goes. The next run finds it in <see cref="Resumed"/>.</summary>
+    /// <summary>Records the command's goal. After an interruption, the next run reads the goal from <see cref="Resumed"/>.</summary>
     public Task AimAsync(string goal) => InTurnAsync(async () =>
     {
         if (_own is null) return;
@@ -63,7 +61,7 @@ internal sealed class Work
         if (_change != Change.None) await SaveAsync(WhileAtWork(_change));
     });
 
-    /// <summary>Makes sure that the record is written. The clients call it before each write.</summary>
+    /// <summary>Ensures that this command's entry is saved. The API clients call this method before each change.</summary>
     public Task BeforeAsync(Change change) => InTurnAsync(async () =>
     {
         if (change <= _change) return;
@@ -73,13 +71,13 @@ internal sealed class Work
         if (change == Change.Lasts) SayWhatIsDropped();
     });
 
-    /// <summary>Takes this work out of the record, with the earlier ones that it has finished or dropped.</summary>
+    /// <summary>Removes this command's entry from the record, and also the earlier entries that it finished or abandoned.</summary>
     public Task FinishAsync() => InTurnAsync(() => SaveAsync(Met(Meeting.Leaves)));
 
-    /// <summary>Takes this work out of the record after a failure that has left nothing to finish.</summary>
+    /// <summary>Removes this command's entry from the record after a failure that left nothing to finish.</summary>
     public Task GiveUpAsync() => InTurnAsync(() => SaveAsync(Others(_change)));
 
-    /// <summary>Deletes the parameter, for a cluster that is gone.</summary>
+    /// <summary>Deletes the record's SSM parameter after the cluster has been destroyed.</summary>
     public Task ForgetAsync() => InTurnAsync(async () =>
     {
         if (_store is null) return;
@@ -90,7 +88,7 @@ internal sealed class Work
 
     private IReadOnlyList<WorkRecord> WhileAtWork(Change change) => [_own!, .. Others(change)];
 
-    /// <summary>Returns the works that stay. None is dropped for a run that has only made preparations.</summary>
+    /// <summary>Returns the earlier entries that stay recorded. No entry is abandoned until this run makes a lasting change.</summary>
     private List<WorkRecord> Others(Change change)
     {
         var gone = change == Change.Lasts ? _met[Meeting.Resumes].Concat(_met[Meeting.Drops]) : _met[Meeting.Resumes];
@@ -100,7 +98,7 @@ internal sealed class Work
     private void SayWhatIsDropped()
     {
         foreach (var dropped in _met[Meeting.Drops])
-            Say($"This run drops the unfinished {dropped}, {dropped.Origin}.");
+            Say($"This run abandons the unfinished {dropped}, {dropped.Origin}.");
     }
 
     private async Task SaveAsync(IReadOnlyList<WorkRecord> works)
@@ -111,7 +109,7 @@ internal sealed class Work
         await _store.WriteAsync(kept);
         _stored = works;
         foreach (var lost in works.Skip(kept.Count))
-            Say($"The record is full, so it no longer has the unfinished {lost}: {lost.Finish}.");
+            Say($"The record of unfinished commands is full, so Quorum no longer tracks the unfinished {lost}: {lost.Finish}");
     }
 
     private async Task InTurnAsync(Func<Task> step)

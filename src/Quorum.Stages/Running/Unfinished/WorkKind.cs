@@ -4,13 +4,13 @@ namespace Quorum.Running.Unfinished;
 
 /// <summary>A row of <see cref="AllWorks"/>.</summary>
 /// <param name="Commands">The targets under which the work is recorded.</param>
-/// <param name="Again">Says in the manual what a second run does.</param>
+/// <param name="Again">The manual's description of what a second run does.</param>
 internal sealed record WorkKind(string[] Commands, string Again, Cure Cures, params MeetingRule[] Rules);
 
-/// <summary>Says what some arriving commands do about an unfinished work.</summary>
+/// <summary>A rule for how the listed commands handle an earlier run's unfinished work.</summary>
 internal sealed record MeetingRule(Meeting Meeting, string[] Commands)
 {
-    /// <summary>Says in the manual when the rule applies. It is null for a rule that always does.</summary>
+    /// <summary>The manual's description of when the rule applies, or null if it always applies.</summary>
     public string? Condition { get; private init; }
 
     private Func<Advice, WorkRecord, bool> Holds { get; init; } = (_, _) => true;

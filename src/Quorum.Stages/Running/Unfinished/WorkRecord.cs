@@ -4,38 +4,38 @@ using Quorum.Foundation;
 
 namespace Quorum.Running.Unfinished;
 
-/// <summary>A command that has begun to change the cluster, and has not ended. It holds no secret.</summary>
+/// <summary>The record of a command that has begun to change the cluster and has not finished. It contains no secrets.</summary>
 /// <param name="Command">The target that finishes the work.</param>
-/// <param name="By">The person or the workflow's run, and the machine.</param>
+/// <param name="By">The user or workflow run that started the command, and the machine.</param>
 internal sealed record WorkRecord(string Command, string By, DateTimeOffset Since)
 {
-    /// <summary>The command's own options. They are null when they were too long to be kept.</summary>
+    /// <summary>The command's own options, or null if they were too long to store.</summary>
     public IReadOnlyList<WorkOption>? Options { get; init; } = [];
 
-    /// <summary>The settings of the command line without which the work would go somewhere else.</summary>
+    /// <summary>The command-line settings that a resumed run needs to reach the same goal.</summary>
     public IReadOnlyList<WorkOption> Settings { get; init; } = [];
 
-    /// <summary>What the command cannot read back from the cluster, in words of its own choice.</summary>
+    /// <summary>State that a resumed run needs and cannot read from the cluster. Each command defines its own format.</summary>
     public string? Goal { get; init; }
 
     /// <summary>The checkout's commit. It is null outside a repository.</summary>
     public string? Commit { get; init; }
 
-    /// <summary>The next step for a person, with the command as it can be typed.</summary>
+    /// <summary>The advice for finishing the work, with a command that the user can copy.</summary>
     [JsonIgnore]
     public Remedy Finish
     {
         get
         {
-            if (Options is null) return $"run {Command} again with the options that it had; they were too long to keep";
+            if (Options is null) return $"run {Command} again with its original options, which were too long to record";
 
             var command = Options.Concat(Settings)
                 .Aggregate(Advice.To(Command), (advice, option) => advice.With(option.Name, Spelled(option)));
-            return $"{command} finishes it";
+            return $"finish it with {command}";
         }
     }
 
-    /// <summary>Says who began the work, when, and from which commit.</summary>
+    /// <summary>A text that states who started the work, when, and from which commit.</summary>
     [JsonIgnore]
     public string Origin
     {
@@ -49,16 +49,15 @@ internal sealed record WorkRecord(string Command, string By, DateTimeOffset Sinc
     /// <summary>Returns the value of one of the command's own options, or null when it was not given.</summary>
     public string? ValueOf(string option) => Options?.FirstOrDefault(each => each.Name == option)?.Value;
 
-    /// <summary>Says whether this is the given command, with exactly its options.</summary>
+    /// <summary>Returns true if this record is for the specified command with exactly the same options.</summary>
     public bool Is(Advice command) =>
         Command == command.Target && (Options is null || Options.SequenceEqual(WorkOption.Of(command)));
 
-    /// <summary>A switch gets its value, or the next word of the sentence would read as that value.</summary>
+    /// <summary>Returns an option's value. A switch gets an explicit "true", so that no following word is mistaken for its value.</summary>
     private static string? Spelled(WorkOption option) =>
         option.Name.StartsWith('-') ? option.Value ?? "true" : option.Value;
 
-    /// <summary>Returns the command with its own options, for a sentence.</summary>
-    /// <summary>Returns the refusal of a command that cannot run before this work is finished.</summary>
+    /// <summary>Returns the error for a command that cannot run until this work is finished.</summary>
     public StageException MustWait() =>
         new($"Nothing was changed, because {this} is not finished. It was {Origin}.", $"{Finish}, then {Advice.Again}");
 
@@ -69,8 +68,8 @@ internal sealed record WorkRecord(string Command, string By, DateTimeOffset Sinc
     }
 }
 
-/// <param name="Name">As it is typed, e.g. <c>--slot-to-wipe</c>.</param>
-/// <param name="Value">A switch has none.</param>
+/// <param name="Name">The option as the user types it, e.g. <c>--slot-to-wipe</c>.</param>
+/// <param name="Value">The option's value, or null for a switch.</param>
 internal sealed record WorkOption(string Name, string? Value = null)
 {
     public static IReadOnlyList<WorkOption> Of(Advice command) =>

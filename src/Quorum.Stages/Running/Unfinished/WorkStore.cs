@@ -4,8 +4,8 @@ using Quorum.Clients.Changes;
 namespace Quorum.Running.Unfinished;
 
 /// <summary>
-/// Keeps the record of what is under way in one SSM parameter. It lies beside the lock, so every role that may take the
-/// lock may write it, and every role that may see the lock may read it.
+/// Stores the record of work in progress in one SSM parameter. The parameter is next to the lock in SSM, so each role has the same
+/// permissions on the record as on the lock.
 /// </summary>
 internal sealed class WorkStore(IAmazonSimpleSystemsManagement ssm, string path)
 {
@@ -13,11 +13,11 @@ internal sealed class WorkStore(IAmazonSimpleSystemsManagement ssm, string path)
 
     public string Parameter => _records.ParameterOf(RecordName.UnderWay);
 
-    /// <returns>The unfinished works with the newest first, or null when the parameter holds something else.</returns>
+    /// <returns>The unfinished entries, newest first, or null if the parameter does not contain a valid record.</returns>
     public async Task<IReadOnlyList<WorkRecord>?> ReadAsync(CancellationToken cancellation) =>
         await _records.ReadAsync(RecordName.UnderWay, cancellation) is { } text ? WorkText.Read(text) : [];
 
-    /// <summary>Writes an empty list too, because SSM gives the name of a deleted parameter out only later.</summary>
+    /// <summary>Writes the list even if it is empty, because SSM does not allow a deleted parameter's name to be reused at once.</summary>
     public Task WriteAsync(IReadOnlyList<WorkRecord> works) =>
         _records.WriteAsync(RecordName.UnderWay, WorkText.Write(works), CancellationToken.None);
 

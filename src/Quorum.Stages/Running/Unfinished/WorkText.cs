@@ -4,7 +4,7 @@ using Quorum.Foundation;
 
 namespace Quorum.Running.Unfinished;
 
-/// <summary>The record of what is under way as a JSON list, with the newest work first.</summary>
+/// <summary>Converts the record of work in progress to and from a JSON list, with the newest entry first.</summary>
 internal static class WorkText
 {
     private static readonly JsonSerializerOptions Format =
@@ -16,12 +16,12 @@ internal static class WorkText
     public static string Write(IReadOnlyList<WorkRecord> works) =>
         JsonSerializer.Serialize(works, Format).Replace("{{", @"{\u007B", StringComparison.Ordinal);
 
-    /// <returns>Null when the text is no such record.</returns>
+    /// <returns>Null if the text is not a valid record.</returns>
     public static IReadOnlyList<WorkRecord>? Read(string text) =>
         RecordStore.Parse<WorkRecord[]>(text, Format) is { } works && works.All(IsWhole) ? works : null;
 
     /// <summary>
-    /// Returns as much as a parameter holds. The longest options are left out first, and then the oldest works.
+    /// Shortens the list until it fits into an SSM parameter. Removes the longest options first, then the oldest entries.
     /// </summary>
     public static IReadOnlyList<WorkRecord> Fit(IReadOnlyList<WorkRecord> works)
     {

@@ -3,12 +3,12 @@ using System.Text.RegularExpressions;
 namespace Quorum.Snapshots.Choice;
 
 /// <summary>
-/// Decides which aliases a restored index gets: an alias that exists today stays as it is. Elasticsearch shows a
-/// snapshot's aliases only by putting them into effect. So an index whose alias has evidently moved on comes without
-/// any, and every other index loses today's aliases as soon as they show.
+/// Decides which aliases a restored index gets, so that existing aliases stay unchanged. Elasticsearch reveals a snapshot's aliases only by
+/// restoring them. An index whose alias has evidently moved to another index is therefore restored without aliases. Any other index is
+/// restored with its aliases, and then removed from the aliases that were already in use.
 /// </summary>
-/// <param name="today">The indices and data streams of each alias.</param>
-/// <param name="restored">The indices and data streams that come back.</param>
+/// <param name="today">The indices and data streams that each alias currently points to.</param>
+/// <param name="restored">The indices and data streams to restore.</param>
 internal sealed partial class AliasRule(IReadOnlyDictionary<string, string[]> today, IReadOnlySet<string> restored)
 {
     private readonly Dictionary<string, string[]> _inUse = today
@@ -19,13 +19,13 @@ internal sealed partial class AliasRule(IReadOnlyDictionary<string, string[]> to
 
     public bool HasAny => _inUse.Count > 0;
 
-    /// <summary>Today's aliases that applications use, without those of Elasticsearch and Kibana.</summary>
+    /// <summary>The aliases that applications currently use, without the internal aliases of Elasticsearch and Kibana.</summary>
     public string[] OfApplications => [.. _inUse.Keys.Where(RestoreSelection.IsUserData)];
 
     public static AliasRule For(RestorePlan plan) =>
         new(plan.Site.Aliases, plan.Indices.Select(RestoreSelection.NameOf).ToHashSet());
 
-    /// <summary>Returns what the plan says about aliases.</summary>
+    /// <summary>Returns the lines about aliases for the printed restore plan.</summary>
     public static IEnumerable<string> Lines(RestorePlan plan)
     {
         if (plan.Request.Prefix != "") yield break;
@@ -36,17 +36,17 @@ internal sealed partial class AliasRule(IReadOnlyDictionary<string, string[]> to
             .Distinct()
             .ToLookup(name => rule.Describe(rule.MovedFrom(name)));
         foreach (var names in byMoved.Where(names => names.Key != ""))
-            yield return $"  aliases {RestoreSelection.Listed(names)} will get none, because today {names.Key}";
+            yield return $"  aliases are not restored for {RestoreSelection.Listed(names)}, because {names.Key}";
 
         var visible = rule.OfApplications;
         if (visible is [] || !byMoved.Contains("")) yield break;
 
-        yield return $"  aliases come back, except those that are in use today: {RestoreSelection.Listed(visible)}";
-        yield return "          if the snapshot has one of those, its requests fail for a moment; a prefix avoids that";
-        yield return $"          or else stop the shippers of {RestoreSelection.Listed(visible)} first: they drop a refused line";
+        yield return $"  aliases are restored, except those that are already in use: {RestoreSelection.Listed(visible)}";
+        yield return "          if the snapshot contains such an alias, requests to it fail briefly; use --restore-prefix to avoid this";
+        yield return $"          or first stop the shippers that write to {RestoreSelection.Listed(visible)}: they drop rejected events";
     }
 
-    /// <summary>Returns today's aliases that are on another generation of the index, such as shop-v2.</summary>
+    /// <summary>Returns the aliases that now point to another generation of the index, such as shop-v2 instead of shop-v1.</summary>
     public string[] MovedFrom(string name)
     {
         var stem = Stem(name);
@@ -61,14 +61,14 @@ internal sealed partial class AliasRule(IReadOnlyDictionary<string, string[]> to
         }
     }
 
-    /// <summary>Returns today's aliases that the restored index has joined.</summary>
+    /// <summary>Returns the existing aliases to which the restore has added the index.</summary>
     /// <param name="now">The aliases after the restore has begun.</param>
     public string[] Joined(string name, IReadOnlyDictionary<string, string[]> now) =>
         [.. _inUse.Keys.Where(alias => now.GetValueOrDefault(alias, []).Contains(name))];
 
-    /// <summary>Returns a text such as <c>shop is on shop-v2</c>, which is empty for no alias.</summary>
+    /// <summary>Returns a text such as <c>alias shop now points to shop-v2</c>, or an empty string if there are no aliases.</summary>
     public string Describe(IEnumerable<string> aliases) =>
-        string.Join("; ", aliases.Select(alias => $"{alias} is on {RestoreSelection.Listed(_inUse[alias])}"));
+        string.Join("; ", aliases.Select(alias => $"alias {alias} now points to {RestoreSelection.Listed(_inUse[alias])}"));
 
     private static string Stem(string name) => Generation().Replace(name, "");
 

@@ -4,8 +4,8 @@ using Quorum.Elasticsearch;
 namespace Quorum.Snapshots.Choice;
 
 /// <summary>
-/// A restore keeps a setting that the nodes do not know as <c>archived.NAME</c>. It has no effect, but the index then
-/// refuses every change of its settings, such as the end of a block.
+/// Removes archived settings from restored indices. Elasticsearch restores an unknown setting as <c>archived.NAME</c>. The setting has no
+/// effect, but the index then rejects all settings updates, including the removal of a block.
 /// </summary>
 internal static class ArchivedSettings
 {
@@ -19,14 +19,15 @@ internal static class ArchivedSettings
 
         foreach (var names in affected.GroupBy(index => index.IsOn(ReadOnly), index => index.Name))
         {
-            // A read-only index takes only a change that names its block.
+            // A read-only index only accepts a settings update that includes the read-only block itself.
             var change = new JsonObject { [$"{Prefix}*"] = null };
             if (names.Key) change[ReadOnly] = true;
             await client.ChangeSettingsOfAsync(names, change, cancellation);
         }
 
         var settings = RestoreSelection.Listed(affected.SelectMany(NamesIn).Distinct());
-        warn($"{RestoreSelection.Listed(affected.Select(index => index.Name))} lost {settings}, which these nodes do not know");
+        var changed = RestoreSelection.Listed(affected.Select(index => index.Name));
+        warn($"settings that this cluster does not recognize were removed from {changed}: {settings}");
     }
 
     private static IEnumerable<string> NamesIn(IndexSettings index) =>

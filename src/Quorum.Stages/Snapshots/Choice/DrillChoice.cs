@@ -4,15 +4,15 @@ using Quorum.Foundation;
 namespace Quorum.Snapshots.Choice;
 
 /// <summary>An index that a drill can restore and compare.</summary>
-/// <param name="Stream">The data stream that it backs, or null.</param>
-/// <param name="IsAppendedTo">It is the write index of its data stream.</param>
+/// <param name="Stream">The data stream that the index backs, or null.</param>
+/// <param name="IsAppendedTo">True if the index is the write index of its data stream.</param>
 internal sealed record DrillSubject(string Index, string? Stream, bool IsAppendedTo, long Count);
 
 /// <summary>Decides what a restore drill restores: one index, and one backing index of a data stream.</summary>
 internal sealed class DrillChoice(
     ElasticsearchClient client, IReadOnlyList<IndexSettings> indices, IReadOnlyDictionary<string, string[]> streams)
 {
-    /// <summary>This many indices of a kind are counted exactly at a time, and may stand in for each other.</summary>
+    /// <summary>How many candidate indices get an exact document count at a time. The extra candidates serve as fallbacks.</summary>
     private const int ShortList = 4;
 
     private readonly Dictionary<string, string> _streamOf = streams
@@ -31,7 +31,7 @@ internal sealed class DrillChoice(
         return new(client, await indices, await streams) { RoughCounts = await counts };
     }
 
-    /// <summary>Returns false only on a cluster that nobody has written to. A closed index may hold anything.</summary>
+    /// <summary>Returns true if the cluster may contain user data. A closed index cannot be counted, so it counts as data.</summary>
     public async Task<bool> HasDataAsync(CancellationToken cancellation)
     {
         foreach (var index in indices.Where(IsUserData).OrderByDescending(index => RoughCounts.GetValueOrDefault(index.Name)))
@@ -42,8 +42,8 @@ internal sealed class DrillChoice(
         return false;
     }
 
-    /// <param name="wanted">An index or a data stream. Null chooses among both kinds.</param>
-    /// <returns>A few of each kind, the best first.</returns>
+    /// <param name="wanted">The index or data stream to test, or null to choose automatically.</param>
+    /// <returns>A few regular indices and a few backing indices, with the best candidates first.</returns>
     /// <exception cref="StageException">The snapshot holds nothing that can be compared.</exception>
     public async Task<List<DrillSubject>> ChooseAsync(
         SnapshotInfo snapshot, string? wanted, CancellationToken cancellation)
@@ -56,7 +56,7 @@ internal sealed class DrillChoice(
         if (wanted is not null && isWanted.Count == 0)
             throw new StageException(
                 $"Snapshot {snapshot.Snapshot} holds no index {wanted}; {holds}.",
-                $"name one of them, or {Advice.Snapshot} first");
+                $"specify an index that the snapshot holds, or first take a new snapshot with {Advice.Snapshot}");
 
         var meant = indices.Where(index => wanted is null ? IsUserData(index) : isWanted.Contains(index.Name)).ToList();
         var saved = meant.Where(IsComparable).Select(index => index.Name).Intersect(snapshot.Indices);
@@ -69,19 +69,18 @@ internal sealed class DrillChoice(
         var unread = meant.Where(index => !IsComparable(index)).Select(index => index.Name).ToList();
         if (unread.Count > 0 && unread.Count == meant.Count)
             throw new StageException(
-                "Nothing was restored: a closed or mounted index cannot be compared, and there is no other: "
+                "Nothing was restored, because the drill cannot compare closed or mounted indices and found no others: "
                     + $"{RestoreSelection.Listed(unread)}.",
-                $"open one of them, then {Advice.Again}");
+                $"open one of these indices, then {Advice.Again}");
 
         throw new StageException(
-            $"Snapshot {snapshot.Snapshot} holds no index with 1 to {IndexDigest.MostDocuments} documents "
-                + $"that is still there, and no larger one; {holds}.",
-            $"{Advice.Snapshot} takes one of what there is now; then {Advice.Again}");
+            $"Snapshot {snapshot.Snapshot} holds no index that still exists in the cluster and has documents; {holds}.",
+            $"take a new snapshot with {Advice.Snapshot}; then {Advice.Again}");
     }
 
     /// <summary>
-    /// An index at rest proves most, and then the largest that has a checksum. A larger one can only be counted, so the
-    /// smallest is enough.
+    /// Sorts the candidates, best first. Among indices small enough for a checksum, it prefers those that receive no writes, and then the
+    /// largest. Bigger indices can only be compared by document count, so the smallest of them is preferred.
     /// </summary>
     internal static List<DrillSubject> InOrder(IEnumerable<DrillSubject> subjects) =>
     [
@@ -94,7 +93,7 @@ internal sealed class DrillChoice(
             .ThenBy(each => each.Index, StringComparer.Ordinal),
     ];
 
-    /// <summary>Returns true while the index is there and open, and is the same one as when the choice was read.</summary>
+    /// <summary>Returns true if the index still exists, is open, and has not been recreated since the candidates were read.</summary>
     public async Task<bool> IsUnchangedAsync(string index, CancellationToken cancellation)
     {
         var before = indices.FirstOrDefault(each => each.Name == index);
@@ -109,7 +108,7 @@ internal sealed class DrillChoice(
 
     private string? StreamOf(string index) => _streamOf.GetValueOrDefault(index);
 
-    /// <returns>The first few that have documents.</returns>
+    /// <returns>The first few candidates that contain documents.</returns>
     private async Task<List<DrillSubject>> CountAsync(IEnumerable<DrillSubject> roughly, CancellationToken cancellation)
     {
         foreach (var some in roughly.Chunk(ShortList))
@@ -121,7 +120,7 @@ internal sealed class DrillChoice(
         return [];
     }
 
-    /// <summary>An index that was deleted or closed a moment ago counts as empty.</summary>
+    /// <summary>Counts an index's documents. An index that has just been deleted or closed counts as empty.</summary>
     private async Task<DrillSubject> ReadAsync(string index, CancellationToken cancellation)
     {
         try

@@ -5,12 +5,12 @@ using Quorum.Foundation;
 namespace Quorum.Snapshots.Choice;
 
 /// <summary>
-/// A new Kibana makes hidden indices for its alerts, which roll over. In a restore of the whole cluster they give way
-/// to the snapshot's as long as they are empty. Otherwise they stay, with their aliases.
+/// Handles the hidden rollover indices that a new Kibana creates for its alerts. A full restore replaces these indices with the snapshot's
+/// versions if they are empty. Otherwise they are kept, with their aliases.
 /// </summary>
 internal static partial class HiddenIndices
 {
-    /// <summary>Returns the site as the plan must see it. It changes nothing in the cluster.</summary>
+    /// <summary>Returns the cluster's state for planning, as if the empty hidden indices were already deleted. Changes nothing.</summary>
     public static async Task<RestoreSite> MakeWayAsync(
         ElasticsearchClient client,
         RestoreRequest request,
@@ -33,7 +33,7 @@ internal static partial class HiddenIndices
                 continue;
             }
 
-            // A later generation would take the name that the next rollover needs.
+            // Skip the snapshot's later generations, because one of them would take the name that the next rollover needs.
             var last = series.Max(StringComparer.Ordinal);
             skipped.AddRange(saved[series.Key].Where(name => string.CompareOrdinal(name, last) > 0));
         }
@@ -48,13 +48,14 @@ internal static partial class HiddenIndices
         };
     }
 
-    /// <summary>Deletes the placeholders. Kibana must be stopped, or it makes them again.</summary>
-    /// <exception cref="StageException">One is no longer empty.</exception>
+    /// <summary>Deletes the empty hidden indices. Kibana must be stopped, or it creates them again.</summary>
+    /// <exception cref="StageException">One of the indices is no longer empty.</exception>
     public static async Task DeleteAsync(ElasticsearchClient client, RestoreSite site, CancellationToken cancellation)
     {
         if (!await AreEmptyAsync(client, site.Placeholders, site, cancellation))
             throw new StageException(
-                $"The restore stopped: one of {RestoreSelection.Listed(site.Placeholders)} is no longer empty.",
+                "The restore stopped, because a hidden index that it would replace is no longer empty. "
+                    + $"The index is one of {RestoreSelection.Listed(site.Placeholders)}.",
                 Advice.Again);
 
         foreach (var index in site.Placeholders) await client.DeleteIndexAsync(index, cancellation);
@@ -74,7 +75,7 @@ internal static partial class HiddenIndices
             }
             catch (ElasticsearchException unread) when (unread.Status is not null)
             {
-                // An index that is closed, or still being restored, may hold anything.
+                // An index that is closed or still being restored cannot be counted, so assume that it has documents.
                 return false;
             }
         }
@@ -82,7 +83,7 @@ internal static partial class HiddenIndices
         return true;
     }
 
-    /// <returns>The name without its number, or an empty text for any other kind of index.</returns>
+    /// <returns>The name of a hidden rollover index without its number, or an empty string for any other index.</returns>
     private static string SeriesOf(string index) =>
         RestoreSelection.StreamOf(index) is null ? Numbered().Match(index).Groups["series"].Value : "";
 

@@ -5,15 +5,15 @@ using Quorum.Elasticsearch;
 
 namespace Quorum.Snapshots.Choice;
 
-/// <summary>What an index lifecycle policy would do next to an index that has just come back.</summary>
+/// <summary>What an index lifecycle policy would do next to a newly restored index.</summary>
 internal enum LifecycleFate
 {
     Nothing,
 
-    /// <summary>It is the write index again, and is past the policy's greatest age.</summary>
+    /// <summary>The policy rolls the index over, because it is the write index again and is older than <c>max_age</c>.</summary>
     RollsOver,
 
-    /// <summary>It was the write index, and has lost the alias that the policy would roll over.</summary>
+    /// <summary>The policy gets stuck, because the index was the write index but no longer has its rollover alias.</summary>
     Stalls,
 
     IsDeleted,
@@ -22,11 +22,11 @@ internal enum LifecycleFate
 /// <summary>Reads a policy's phases as Elasticsearch applies them to a restored index.</summary>
 internal static partial class LifecycleRule
 {
-    /// <summary>An index that goes within this time would be gone before anybody has looked at it.</summary>
+    /// <summary>A deletion within this time counts as immediate, because nobody could inspect the restored index first.</summary>
     public static readonly TimeSpan Soon = TimeSpan.FromHours(1);
 
-    /// <param name="age">Counted from its rollover, or else from its creation.</param>
-    /// <param name="series">The indices of its data stream or rollover alias today, with the write index last.</param>
+    /// <param name="age">The time since the index's rollover, or since its creation if it has not rolled over.</param>
+    /// <param name="series">The current indices of the index's data stream or rollover alias, with the write index last.</param>
     public static LifecycleFate FateOf(IndexSettings index, JsonNode? phases, TimeSpan age, string[] series)
     {
         var rollover = phases?["hot"]?["actions"]?["rollover"];
@@ -44,7 +44,7 @@ internal static partial class LifecycleRule
         return age + Soon >= kept ? LifecycleFate.IsDeleted : LifecycleFate.Nothing;
     }
 
-    /// <returns>Null unless it is a time such as <c>30d</c>.</returns>
+    /// <returns>Null unless the text is a duration such as <c>30d</c>.</returns>
     internal static TimeSpan? SpanOf(JsonNode? text)
     {
         var time = Time().Match($"{text}");

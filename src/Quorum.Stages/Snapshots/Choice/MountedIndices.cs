@@ -9,10 +9,11 @@ namespace Quorum.Snapshots.Choice;
 /// </summary>
 internal static class MountedIndices
 {
-    /// <summary>A lifecycle policy puts these before the name of an index that it mounts.</summary>
+    /// <summary>The prefixes that a lifecycle policy adds to the name of an index when it mounts the index.</summary>
     private static readonly string[] Prefixes = ["partial-", "restored-"];
 
-    /// <exception cref="StageException">A plan has one, and this cluster has no repository of its own that could hold its data.</exception>
+    /// <exception cref="StageException">A plan includes a mounted index, and no repository of this cluster could contain its
+    /// data.</exception>
     public static async Task RequireNoneAsync(ElasticsearchClient client, List<RestorePlan> plans, CancellationToken cancellation)
     {
         var mounted = plans.SelectMany(plan => plan.Pending.Where(index => IsMounted(index, plan.Snapshot))).ToList();
@@ -24,11 +25,14 @@ internal static class MountedIndices
         var names = RestoreSelection.Listed(mounted.Select(index => index.Name));
         throw new StageException(
             $"Nothing was changed: {names} cannot be restored, because the data of a searchable snapshot is in another repository.",
-            "on the old cluster, restore each as a regular index in the place of the mounted one, and take a new snapshot\n"
-                + "or leave them behind: name the other indices, also those of a data stream, with --restore-indices");
+            "on the old cluster, replace each mounted index by restoring it as a regular index, and take a new snapshot\n"
+                + "or skip the mounted indices: list all other indices, including backing indices of data streams, with --restore-indices");
     }
 
-    /// <summary>People give these prefixes too, but an index with data has a size, and its stream's name would follow ".ds-".</summary>
+    /// <summary>
+    /// Returns true if the index is a searchable snapshot. Users choose these prefixes too, so the index must also have size 0 or belong to
+    /// a data stream, whose regular indices start with ".ds-".
+    /// </summary>
     private static bool IsMounted(RestoredIndex index, SnapshotContent snapshot) =>
         Prefixes.Any(prefix => index.Name.StartsWith(prefix, StringComparison.Ordinal))
         && (index.Stream is not null || snapshot.IndexDetails.GetValueOrDefault(index.Name) is { SizeInBytes: 0 });

@@ -2,12 +2,12 @@ using Quorum.Elasticsearch;
 
 namespace Quorum.Snapshots.Choice;
 
-/// <summary>A read-only index comes back read-only, and then refuses changes of its aliases and settings too.</summary>
+/// <summary>Changes read-only indices. A restore keeps the read-only block, which also prevents alias and settings changes.</summary>
 internal static class ReadOnlyBlock
 {
     private const string Setting = "index.blocks.read_only";
 
-    /// <summary>Makes the change with the block lifted, if the index has it.</summary>
+    /// <summary>Applies a change, and temporarily removes the index's read-only block if there is one.</summary>
     public static async Task LiftedAsync(
         ElasticsearchClient client, IndexSettings index, Func<Task> change, CancellationToken cancellation)
     {

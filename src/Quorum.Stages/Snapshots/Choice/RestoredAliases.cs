@@ -2,13 +2,14 @@ using Quorum.Elasticsearch;
 
 namespace Quorum.Snapshots.Choice;
 
-/// <summary>Starts restores so that the <see cref="AliasRule"/> holds.</summary>
+/// <summary>Starts restores and applies the <see cref="AliasRule"/> to the restored indices.</summary>
 internal sealed class RestoredAliases(
     ElasticsearchClient client, string repository, RestorePlan plan, Action<string> warn)
 {
     /// <summary>
-    /// An index that was an alias's write index takes that alias's writes as soon as its restore begins. So it comes
-    /// back with the block of a full disk: clients retry on its 429, and no setting of the team's is overwritten.
+    /// The block that keeps writes out of a restored index. An index that was an alias's write index would receive the alias's writes as
+    /// soon as its restore begins. The flood-stage block is used because clients retry its 429 response, and because it overwrites none of
+    /// the team's settings.
     /// </summary>
     private const string WriteBlock = "index.blocks.read_only_allow_delete";
 
@@ -28,11 +29,11 @@ internal sealed class RestoredAliases(
         {
             var part = order with { Names = [.. names] };
             if (names.Key == "") await StartWithAliasesAsync(part, cancellation);
-            else await StartWithoutAliasesAsync(part, $"today {names.Key}", cancellation);
+            else await StartWithoutAliasesAsync(part, names.Key, cancellation);
         }
     }
 
-    /// <summary>Takes today's aliases off indices and data streams whose restore has begun, and allows writes.</summary>
+    /// <summary>Removes the restored indices and data streams from aliases that were already in use, then allows writes.</summary>
     public async Task SettleAsync(IReadOnlyList<string> names, CancellationToken cancellation)
     {
         if (!_rule.HasAny || names.Count == 0 || plan.Request.Prefix != "") return;
@@ -45,7 +46,7 @@ internal sealed class RestoredAliases(
 
             await RemoveAsync(name, joined, cancellation);
             var aliases = RestoreSelection.Listed(joined);
-            warn($"{name} came back without the alias {aliases}: today {_rule.Describe(joined)}");
+            warn($"{name} was restored without the alias {aliases}, because {_rule.Describe(joined)}");
         }
 
         if (!HoldsWrites) return;
@@ -55,8 +56,8 @@ internal sealed class RestoredAliases(
     }
 
     /// <summary>
-    /// Elasticsearch refuses a whole call for one alias: for a second write index, or for a name that an index or a
-    /// data stream has today. The names are then tried in halves, so that the others keep their aliases.
+    /// Starts a restore with aliases. Elasticsearch rejects the entire request if one alias would get a second write index, or has the name
+    /// of an existing index or data stream. The request is then split in half and retried, so that unaffected indices keep their aliases.
     /// </summary>
     private async Task StartWithAliasesAsync(RestoreOrder order, CancellationToken cancellation)
     {
@@ -84,7 +85,7 @@ internal sealed class RestoredAliases(
     private async Task StartWithoutAliasesAsync(RestoreOrder order, string why, CancellationToken cancellation)
     {
         await RestoreAsync(order with { Aliases = false }, cancellation);
-        warn($"{RestoreSelection.Listed(order.Names)} came back without aliases, because {why}");
+        warn($"restored {RestoreSelection.Listed(order.Names)} without aliases, because {why}");
     }
 
     private async Task ClearArchivedAsync(IReadOnlyList<string> names, CancellationToken cancellation)

@@ -5,7 +5,7 @@ using Quorum.Foundation;
 
 namespace Quorum.Snapshots.Choice;
 
-/// <summary>Keeps index lifecycle policies from undoing a restore, and says what they will do.</summary>
+/// <summary>Prevents index lifecycle policies from deleting restored indices, and reports what the policies will do.</summary>
 internal sealed class RestoredLifecycles(ElasticsearchClient client, IClock clock, Action<string> warn)
 {
     private const string PolicySetting = "index.lifecycle.name";
@@ -13,7 +13,7 @@ internal sealed class RestoredLifecycles(ElasticsearchClient client, IClock cloc
     private const string DatesPath =
         "/*/_ilm/explain?only_managed=true&expand_wildcards=all&filter_path=indices.*.lifecycle_date_millis";
 
-    /// <param name="restored">The settings of the indices that came back under their own names.</param>
+    /// <param name="restored">The settings of the indices that were restored under their original names.</param>
     public async Task SettleAsync(IEnumerable<IndexSettings> restored, CancellationToken cancellation)
     {
         var managed = restored.Where(index => !string.IsNullOrEmpty(index[PolicySetting])).ToList();
@@ -49,13 +49,13 @@ internal sealed class RestoredLifecycles(ElasticsearchClient client, IClock cloc
     private static string Warning(string names, string policy, LifecycleFate fate) => fate switch
     {
         LifecycleFate.RollsOver =>
-            $"the lifecycle policy {policy} will soon roll {names} over, because of its age; no document is lost",
+            $"the lifecycle policy {policy} will soon roll over {names}, because max_age has been reached; no document is lost",
         LifecycleFate.Stalls =>
-            $"{names} came back without the lifecycle policy {policy}, because it is no longer the write index; "
-                + "delete it yourself when it is no longer needed",
+            $"restored {names} without the lifecycle policy {policy}, which cannot roll over an index that is no longer the write index; "
+                + "delete the index yourself when it is no longer needed",
         _ =>
-            $"{names} came back without the lifecycle policy {policy}, which would delete it at once; "
-                + "delete it yourself when it is no longer needed",
+            $"restored {names} without the lifecycle policy {policy}, which would delete the index at once; "
+                + "delete the index yourself when it is no longer needed",
     };
 
     private TimeSpan AgeOf(IndexSettings index, JsonObject? dates)

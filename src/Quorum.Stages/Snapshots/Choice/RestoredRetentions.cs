@@ -4,8 +4,8 @@ using Quorum.Foundation;
 namespace Quorum.Snapshots.Choice;
 
 /// <summary>
-/// Keeps a data stream's own retention from undoing a restore. The old indices begin to age anew. The stream's lifecycle
-/// stays on, because without it a stream in use would never roll over or delete again.
+/// Prevents a data stream's retention from deleting restored indices, by resetting their age. The stream's lifecycle stays enabled, because
+/// the stream would otherwise never roll over or delete data again.
 /// </summary>
 internal sealed class RestoredRetentions(ElasticsearchClient client, IClock clock, Action<string> warn)
 {
@@ -26,14 +26,14 @@ internal sealed class RestoredRetentions(ElasticsearchClient client, IClock cloc
         var indices = await client.IndexSettingsAsync(cancellation);
         foreach (var (stream, retention) in retentions)
         {
-            // No retention deletes a write index.
+            // Retention never deletes the write index.
             var older = streams.GetValueOrDefault(stream, []).SkipLast(1).Where(names.Contains);
             var due = indices.IntersectBy(older, index => index.Name).Where(index => IsDue(index, retention)).ToList();
             if (due.Count == 0) continue;
 
             foreach (var index in due) await AgeAnewAsync(index, cancellation);
             warn($"the retention of {stream} could delete {RestoreSelection.Listed(due.Select(index => index.Name))} at once, "
-                + $"so it now counts from today, and ends {Durations.Day(clock.Now + retention)}");
+                + $"so the retention period was restarted and now expires at {Durations.Day(clock.Now + retention)}");
         }
     }
 
@@ -53,7 +53,10 @@ internal sealed class RestoredRetentions(ElasticsearchClient client, IClock cloc
             settings.Transient.GetValueOrDefault($"{OfCluster}.{name}") ?? settings.Persistent.GetValueOrDefault($"{OfCluster}.{name}"));
     }
 
-    /// <summary>The rollover's date is left aside, because Elasticsearch does not find it in a renamed stream.</summary>
+    /// <summary>
+    /// Returns true if the retention would soon delete the index. The rollover date is ignored, because Elasticsearch does not find that
+    /// date in a renamed stream.
+    /// </summary>
     private bool IsDue(IndexSettings index, TimeSpan retention)
     {
         var followsAPolicy = !string.IsNullOrEmpty(index["index.lifecycle.name"]) && index["index.lifecycle.prefer_ilm"] != "false";

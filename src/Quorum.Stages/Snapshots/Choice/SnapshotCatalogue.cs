@@ -6,8 +6,8 @@ using Quorum.Rollout;
 namespace Quorum.Snapshots.Choice;
 
 /// <summary>
-/// The snapshots of a repository. Their indices are read only as far as a choice needs them, the best snapshot first. Until then a
-/// snapshot seems to hold nothing, so no choice falls on it.
+/// The snapshots of a repository. Their index lists are loaded on demand, best candidate first. A snapshot that is not loaded yet appears
+/// empty and is never selected.
 /// </summary>
 internal sealed class SnapshotCatalogue(ElasticsearchClient client, string repository, List<SnapshotContent> all)
 {
@@ -15,7 +15,7 @@ internal sealed class SnapshotCatalogue(ElasticsearchClient client, string repos
 
     private readonly HashSet<string> _read = [];
 
-    /// <summary>The oldest first.</summary>
+    /// <summary>All snapshots, oldest first.</summary>
     public IReadOnlyList<SnapshotContent> All => all;
 
     public static async Task<SnapshotCatalogue> ListAsync(ElasticsearchClient client, string repository, CancellationToken cancellation)
@@ -24,25 +24,25 @@ internal sealed class SnapshotCatalogue(ElasticsearchClient client, string repos
         return new(client, repository, await heads.Select(Unread).Reverse().ToListAsync(cancellation));
     }
 
-    /// <summary>Returns the catalogue of the snapshots that had ended before this time. Each shard of those was saved before it.</summary>
-    /// <exception cref="StageException">There is none.</exception>
+    /// <summary>Returns the snapshots that finished before the specified time, and therefore contain no later changes.</summary>
+    /// <exception cref="StageException">No snapshot finished before that time.</exception>
     public SnapshotCatalogue Before(DateTimeOffset time)
     {
         var ended = all.FindAll(each => each.State is "SUCCESS" or "PARTIAL");
         var earlier = ended.FindAll(each => each.EndTimeInMillis < time.ToUnixTimeMilliseconds());
         if (earlier.Count > 0) return new(client, repository, earlier);
 
-        var oldest = ended is [] ? "" : $" The oldest ended at {Day(ended.Min(each => each.EndTimeInMillis))}.";
+        var oldest = ended is [] ? "" : $" The oldest snapshot finished at {Day(ended.Min(each => each.EndTimeInMillis))}.";
         throw new StageException(
-            $"Nothing was changed: no snapshot in {repository} ended before {Durations.Day(time)}.{oldest}",
-            $"check the time and its zone, or look in another repository with --restore-from: {Advice.Docs("restore")}");
+            $"Nothing was changed: no snapshot in repository {repository} finished before {Durations.Day(time)}.{oldest}",
+            $"check the time and its time zone, or choose another repository with --restore-from: {Advice.Docs("restore")}");
 
         static string Day(long millis) => Durations.Day(DateTimeOffset.FromUnixTimeMilliseconds(millis));
     }
 
-    /// <summary>Reads what is needed to choose for this request.</summary>
-    /// <param name="until">Only snapshots that had ended by then count. It is in milliseconds since 1970.</param>
-    /// <returns>Those snapshots.</returns>
+    /// <summary>Loads as many snapshots as are needed to choose the best ones for this request.</summary>
+    /// <param name="until">Snapshots that finished after this time, in Unix milliseconds, are ignored.</param>
+    /// <returns>The snapshots that had finished by that time.</returns>
     public async Task<List<SnapshotContent>> ForAsync(
         RestoreRequest request, ElasticsearchVersion oldest, long? until, CancellationToken cancellation)
     {
@@ -52,7 +52,7 @@ internal sealed class SnapshotCatalogue(ElasticsearchClient client, string repos
             var candidates = RestoreSelection.Candidates(counted, request, oldest);
             var whole = SnapshotChoice.NeedsAWholeOne(request) ? candidates.Find(each => WholeSnapshots.IsWhole(each, counted)) : null;
 
-            // A witness that is not read yet may show that the snapshot lacks something.
+            // An earlier snapshot that is not loaded yet may show that the chosen snapshot lacks an index.
             var witnesses = whole is null || WholeSnapshots.IsOwn(whole) ? [] : WholeSnapshots.Witnesses(whole, counted, IsUnread);
             var next = witnesses.Where(IsUnread).Take(MostAtOnce).ToList();
             if (next is [] && !SnapshotChoice.IsSettled([.. candidates.TakeWhile(each => !IsUnread(each))], counted, request))
@@ -63,7 +63,7 @@ internal sealed class SnapshotCatalogue(ElasticsearchClient client, string repos
         }
     }
 
-    /// <summary>Reads these snapshots in their order, until one fits.</summary>
+    /// <summary>Loads the snapshots in the specified order and returns the first that matches.</summary>
     public async Task<SnapshotContent?> FirstAsync(
         IEnumerable<SnapshotContent> inOrder, Func<SnapshotContent, bool> fits, CancellationToken cancellation)
     {
@@ -90,7 +90,7 @@ internal sealed class SnapshotCatalogue(ElasticsearchClient client, string repos
 
     private bool IsUnread(SnapshotContent snapshot) => !_read.Contains(snapshot.Snapshot);
 
-    /// <summary>One that was deleted meanwhile goes on holding nothing.</summary>
+    /// <summary>Loads the contents of the snapshots. A snapshot that was deleted in the meantime stays empty.</summary>
     private async Task ReadAsync(List<SnapshotContent> snapshots, CancellationToken cancellation)
     {
         var names = snapshots.Select(each => each.Snapshot).Where(_read.Add).ToList();

@@ -4,16 +4,18 @@ using Quorum.Rollout;
 
 namespace Quorum.Snapshots.Choice;
 
-/// <summary>What one snapshot gives to a restore.</summary>
+/// <summary>The part of a restore that comes from one snapshot.</summary>
 internal sealed record RestorePart(SnapshotContent Snapshot, RestoreRequest Request);
 
-/// <summary>Says which snapshot each thing of a request comes from.</summary>
-/// <param name="Parts">At least one. The features are in the first.</param>
-/// <param name="Unsaved">The indices and data streams that were asked for, and that no snapshot holds whole.</param>
-/// <param name="Lines">What the plan says about the choice.</param>
+/// <summary>Assigns each requested index, data stream and feature state to the snapshot that it is restored from.</summary>
+/// <param name="Parts">One or more parts. The first part contains the feature states.</param>
+/// <param name="Unsaved">The requested indices and data streams of which no snapshot has a complete copy.</param>
+/// <param name="Lines">The lines that explain the choice in the printed plan.</param>
 internal sealed record SnapshotChoice(IReadOnlyList<RestorePart> Parts, string[] Unsaved, string[] Lines)
 {
-    /// <summary>When nothing can be restored, the only part is the closest snapshot, and its plan says why.</summary>
+    /// <summary>
+    /// Chooses the snapshots for a request. If nothing can be restored, it returns the closest match, whose plan explains the problem.
+    /// </summary>
     /// <param name="oldest">Version of the cluster's oldest node.</param>
     /// <exception cref="StageException">No complete snapshot matches the request.</exception>
     public static SnapshotChoice For(
@@ -38,13 +40,13 @@ internal sealed record SnapshotChoice(IReadOnlyList<RestorePart> Parts, string[]
         if (unsaved is []) return new(parts, [], []);
 
         var which = request.Snapshot is null ? "no snapshot" : $"no snapshot named {request.Snapshot}";
-        return new(parts, unsaved, [$"  skip    {RestoreSelection.Listed(unsaved)}, which {which} holds whole"]);
+        return new(parts, unsaved, [$"  skip    {RestoreSelection.Listed(unsaved)}, because {which} has a complete copy"]);
     }
 
-    /// <summary>The whole cluster and a pattern mean what the newest whole snapshot holds.</summary>
+    /// <summary>Returns true for a full restore or a wildcard pattern. Both are resolved against the newest full snapshot.</summary>
     public static bool NeedsAWholeOne(RestoreRequest request) => RestoreSelection.Patterns(request).Any(pattern => pattern.Contains('*'));
 
-    /// <summary>Returns true when the best candidates hold all that is asked for, so that no other can change the choice.</summary>
+    /// <summary>Returns true if the best candidates contain everything requested, so that no more snapshots need to be loaded.</summary>
     public static bool IsSettled(List<SnapshotContent> best, IReadOnlyList<SnapshotContent> all, RestoreRequest request)
     {
         if (NeedsAWholeOne(request) && !best.Exists(snapshot => WholeSnapshots.IsWhole(snapshot, all))) return false;
@@ -59,7 +61,7 @@ internal sealed record SnapshotChoice(IReadOnlyList<RestorePart> Parts, string[]
             && !request.Features.Except(RestoreSelection.Features(snapshot)).Any();
     }
 
-    /// <summary>Returns the newest snapshot that the nodes can read and that has all shards of it, or null.</summary>
+    /// <summary>Returns the newest snapshot that the nodes can read and that has all shards of the named index, or null.</summary>
     /// <param name="name">An index, a data stream, or one backing index.</param>
     public static SnapshotContent? Best(IReadOnlyList<SnapshotContent> all, string name, ElasticsearchVersion oldest) =>
         RestoreSelection.Candidates(all, Asking(name), oldest)
@@ -76,8 +78,8 @@ internal sealed record SnapshotChoice(IReadOnlyList<RestorePart> Parts, string[]
     }
 
     /// <summary>
-    /// A pattern means what the newest whole snapshot holds, and what newer snapshots of a part add. Older snapshots
-    /// would bring back every index that was ever deleted, so they count only when nothing else matches.
+    /// Expands a pattern against the newest full snapshot and any newer snapshots of selected indices. Older snapshots are only used if
+    /// nothing else matches, because they would restore every index that was ever deleted.
     /// </summary>
     public static IEnumerable<string> NamesFor(
         string pattern, List<SnapshotContent> candidates, IReadOnlyList<SnapshotContent> all)
@@ -94,7 +96,7 @@ internal sealed record SnapshotChoice(IReadOnlyList<RestorePart> Parts, string[]
 
         return candidates.Select(Matching).FirstOrDefault(matching => matching.Count > 0) ?? [pattern];
 
-        // An index of which no shard was saved is only among the snapshot's failures.
+        // If no shard of an index was saved, the snapshot lists the index only under its failures.
         List<string> Matching(SnapshotContent snapshot)
         {
             var failed = snapshot.Failures.Select(failure => failure.Index).ToList();
@@ -134,9 +136,9 @@ internal sealed record SnapshotChoice(IReadOnlyList<RestorePart> Parts, string[]
         SnapshotContent chosen, IReadOnlyList<SnapshotContent> all, RestoreRequest request)
     {
         if (!WholeSnapshots.IsWhole(chosen, all))
-            yield return $"  note    {chosen.Snapshot} may hold only a part of the cluster: nothing else comes back";
+            yield return $"  note    {chosen.Snapshot} may hold only a part of the cluster, and only that part is restored";
         else if (!WholeSnapshots.IsOwn(chosen))
-            yield return $"  note    Quorum did not take {chosen.Snapshot}: check that this plan lacks no index";
+            yield return $"  note    Quorum did not take snapshot {chosen.Snapshot}: check that this plan lists every index you need";
 
         if (request.Snapshot is not null) yield break;
 
@@ -147,7 +149,7 @@ internal sealed record SnapshotChoice(IReadOnlyList<RestorePart> Parts, string[]
         if (names.Count == 0) yield break;
 
         var listed = RestoreSelection.Listed(names.Order(StringComparer.Ordinal));
-        yield return $"  note    newer snapshots are not of the whole cluster, but have a later state of {listed}";
+        yield return $"  note    newer snapshots cover only a part of the cluster, but have more recent data for {listed}";
         yield return "          --restore-indices takes each index from the newest snapshot that holds it";
     }
 

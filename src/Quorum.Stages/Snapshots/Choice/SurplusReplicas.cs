@@ -2,12 +2,12 @@ using Quorum.Elasticsearch;
 
 namespace Quorum.Snapshots.Choice;
 
-/// <summary>Takes off the replicas for which this cluster has no node. They would keep it yellow, and every roll would wait.</summary>
+/// <summary>Removes replicas for which this cluster has too few nodes. They would keep the cluster yellow and block every roll.</summary>
 internal static class SurplusReplicas
 {
     public const string Setting = "index.number_of_replicas";
 
-    /// <returns>The number of replicas that fit; null when the index has no more than that, or follows the nodes by itself.</returns>
+    /// <returns>The reduced number of replicas, or null if all replicas fit or the index uses auto_expand_replicas.</returns>
     public static int? Fitting(RestoreSite site, IndexSettings index)
     {
         if (index["index.auto_expand_replicas"] is not (null or "false")) return null;
@@ -17,7 +17,7 @@ internal static class SurplusReplicas
     }
 
     public static string Describe(IEnumerable<string> indices, int fitting) =>
-        $"the replicas of {RestoreSelection.Listed(indices)} are cut to {fitting}, because this cluster has no nodes for more";
+        $"the replicas of {RestoreSelection.Listed(indices)} are reduced to {fitting}, because this cluster has too few nodes for more";
 
     public static async Task RemoveAsync(
         ElasticsearchClient client,

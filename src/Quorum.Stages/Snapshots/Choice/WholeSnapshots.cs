@@ -4,24 +4,24 @@ using Quorum.Elasticsearch;
 namespace Quorum.Snapshots.Choice;
 
 /// <summary>
-/// Tells a snapshot of the whole cluster from one of a part. Elasticsearch does not keep which indices were asked for,
-/// so a snapshot that Quorum did not ask for is judged by what it holds.
+/// Distinguishes full snapshots of the cluster from snapshots of selected indices. Elasticsearch does not record which indices were
+/// requested, so a snapshot that Quorum did not take is classified by its contents.
 /// </summary>
 internal static partial class WholeSnapshots
 {
-    /// <summary>A script that takes snapshots without a policy may have left hundreds.</summary>
+    /// <summary>The maximum number of snapshots whose indices are loaded. A script without a policy may have taken hundreds.</summary>
     private const int MostOpened = 10;
 
-    /// <summary>What another snapshot held this shortly before is expected in a whole one too.</summary>
+    /// <summary>A full snapshot must contain every index that other snapshots saved within this period before it.</summary>
     private static readonly TimeSpan Recently = TimeSpan.FromHours(26);
 
-    /// <summary>The first finds a frequent snapshot, and the second a nightly one.</summary>
+    /// <summary>How far back to search. The short period finds a frequent snapshot, and the long period a nightly snapshot.</summary>
     private static readonly TimeSpan[] Lookbacks = [TimeSpan.FromHours(3), TimeSpan.FromHours(27)];
 
     /// <summary>Returns true for a snapshot that a drill or a restore took for its own work.</summary>
     public static bool IsScratch(string snapshot) => Scratch().IsMatch(snapshot);
 
-    /// <summary>Returns true when Quorum asked for everything, and got it.</summary>
+    /// <summary>Returns true for a successful full snapshot that Quorum or one of its policies took.</summary>
     public static bool IsOwn(SnapshotInfo snapshot) =>
         MayBeWhole(snapshot) && IsOwn(snapshot.Snapshot, snapshot.Policy);
 
@@ -29,8 +29,8 @@ internal static partial class WholeSnapshots
         snapshot is { Complete: true, Ended: not null, LacksGlobalState: false } && !IsScratch(snapshot.Snapshot);
 
     /// <summary>
-    /// Reads what <see cref="Newest"/> needs of a repository: the snapshots back to the newest whole one of Quorum's. Of the others,
-    /// the newest of each policy comes with its indices, because an older one lacks even more of today's.
+    /// Reads the input for <see cref="Newest"/>: all snapshots back to Quorum's newest full snapshot. For each other policy, only the
+    /// newest snapshot's indices are loaded, because older snapshots lack even more of the current indices.
     /// </summary>
     public static async Task<List<SnapshotInfo>> ReadRecentAsync(
         ElasticsearchClient client, string repository, CancellationToken cancellation)
@@ -47,7 +47,7 @@ internal static partial class WholeSnapshots
         return recent;
     }
 
-    /// <summary>Lists snapshots, the newest first, at least back to a whole one of Quorum's.</summary>
+    /// <summary>Lists snapshots, newest first, at least back to the newest full snapshot that Quorum took.</summary>
     public static async Task<IAsyncEnumerable<SnapshotInfo>> NewestHeadsAsync(
         ElasticsearchClient client, string repository, CancellationToken cancellation)
     {
@@ -60,7 +60,7 @@ internal static partial class WholeSnapshots
         return client.SnapshotHeadsAsync(repository, ElasticsearchClient.AllSnapshots, cancellation);
     }
 
-    /// <summary>Returns the newest whole snapshot of a running cluster, or null.</summary>
+    /// <summary>Returns the newest full snapshot of a running cluster, or null.</summary>
     /// <param name="indices">The indices that the cluster has now.</param>
     public static SnapshotInfo? Newest(IEnumerable<SnapshotInfo> snapshots, IEnumerable<string> indices)
     {
@@ -71,8 +71,8 @@ internal static partial class WholeSnapshots
             MayBeWhole(snapshot) && snapshot.Indices.Count > 0 && expected.IsSubsetOf(UserNames(snapshot.Indices));
     }
 
-    /// <summary>Returns true when a whole cluster with data can be restored from the snapshot.</summary>
-    /// <param name="all">The snapshots of its repository. They show what the cluster had at the time.</param>
+    /// <summary>Returns true if the snapshot is a full snapshot of the cluster and contains user data.</summary>
+    /// <param name="all">All snapshots of the repository. They show which indices the cluster had at the time.</param>
     public static bool IsWhole(SnapshotContent snapshot, IReadOnlyList<SnapshotContent> all)
     {
         if (!MayBeWhole(snapshot)) return false;
@@ -82,8 +82,8 @@ internal static partial class WholeSnapshots
         return UserNames(witnesses.SelectMany(other => other.Indices)).IsSubsetOf(UserNames(snapshot.Indices));
     }
 
-    /// <summary>Returns the earlier snapshots that show what the cluster had when somebody else took this one.</summary>
-    /// <param name="isUnread">Says whether a snapshot's indices are not known yet, so that it may have any.</param>
+    /// <summary>Returns the earlier snapshots that show which indices existed when a snapshot was taken outside Quorum.</summary>
+    /// <param name="isUnread">Returns true if a snapshot's indices are not loaded yet, so that it may contain any index.</param>
     public static List<SnapshotContent> Witnesses(
         SnapshotContent snapshot, IReadOnlyList<SnapshotContent> all, Func<SnapshotContent, bool> isUnread)
     {
@@ -92,7 +92,7 @@ internal static partial class WholeSnapshots
         var lastOwn = own.FirstOrDefault(other => isUnread(other) ? IsComplete(other) : MayBeWhole(other));
         return earlier.FindAll(other => ReferenceEquals(other, lastOwn) || IsRecentAndOther(other));
 
-        // An index that the same policy saved earlier was deleted, and not left out.
+        // Ignore earlier snapshots of the same policy. If only they contain an index, the index was deleted rather than omitted.
         bool IsRecentAndOther(SnapshotContent other) =>
             snapshot.Started - other.Started <= Recently
             && !IsScratch(other.Snapshot)
@@ -101,10 +101,10 @@ internal static partial class WholeSnapshots
 
     public static bool IsOwn(SnapshotContent snapshot) => IsOwn(snapshot.Snapshot, PolicyOf(snapshot));
 
-    /// <returns>Null unless a snapshot lifecycle policy took it.</returns>
+    /// <returns>The snapshot lifecycle policy that took the snapshot, or null.</returns>
     public static string? PolicyOf(SnapshotContent snapshot) => snapshot.Metadata?["policy"]?.ToString();
 
-    /// <summary>Returns the names of people's indices, with a data stream for its backing indices.</summary>
+    /// <summary>Returns the names of the user indices. Backing indices are replaced by the name of their data stream.</summary>
     public static HashSet<string> UserNames(IEnumerable<string> indices) =>
         [.. indices.Select(index => RestoreSelection.StreamOf(index) ?? index).Where(RestoreSelection.IsUserData)];
 

@@ -5,18 +5,21 @@ using Quorum.Snapshots.Restore;
 
 namespace Quorum.Snapshots.Repair;
 
-/// <summary>Splits a request into the indices that are mended in place, and the rest, which is restored.</summary>
-/// <param name="Rest">Null when nothing else is asked for.</param>
+/// <summary>Splits a request into the indices that are repaired in place, and the rest, which is restored.</summary>
+/// <param name="Rest">The request for the remaining indices and features, or null if there are none.</param>
 internal sealed record AskedIndices(IReadOnlyList<string> ToMend, RestoreRequest? Rest)
 {
-    /// <summary>Only indices that are named, and come from this cluster under their own names, are mended.</summary>
+    /// <summary>
+    /// Returns true if the request allows repairs in place: it must list indices, use no prefix, and restore from this cluster's own
+    /// snapshots.
+    /// </summary>
     public static bool MayMend(RestoreRequest request) => request is { Prefix: "", Indices: not [], From: null };
 
-    /// <summary>The names that are left out because the cluster has them, and they have lost nothing.</summary>
+    /// <summary>The requested names that are skipped because they exist in the cluster and are intact.</summary>
     public IReadOnlyList<string> Whole { get; init; } = [];
 
     /// <param name="open">The record of an interrupted run of the same request, or null.</param>
-    /// <param name="resumes">An earlier run of the same request may have done all its work.</param>
+    /// <param name="resumes">True if this run resumes an earlier run, which may already have done all the work.</param>
     public static AskedIndices Split(
         RestoreRequest request,
         RestoreSite site,
@@ -25,7 +28,7 @@ internal sealed record AskedIndices(IReadOnlyList<string> ToMend, RestoreRequest
         RestoreRecord? open = null,
         bool resumes = false)
     {
-        // A system index comes back only with its feature.
+        // A system index can only be restored as part of its feature state.
         var ofFeatures = snapshots.SelectMany(each => each.FeatureStates).SelectMany(feature => feature.Indices);
         var damaged = record.Open.Select(mend => mend.Index).Union(site.Lost.Keys).Except(ofFeatures).ToList();
         var toMend = damaged.FindAll(index => request.Indices.Any(pattern => Means(pattern, index)));
@@ -46,10 +49,10 @@ internal sealed record AskedIndices(IReadOnlyList<string> ToMend, RestoreRequest
             return [];
         }
 
-        // An earlier run may have mended some of the names. Those must not keep the same command from the others.
+        // An earlier run may have repaired some of the indices. Skip those, so that repeating the command can handle the rest.
         bool NeedsNothing(string pattern)
         {
-            // A record without names still waits for all that the request has.
+            // A restore record without an index list means that the entire request is still pending.
             if (open is { Indices: null }) return false;
 
             var present = site.Indices.Values.Where(index => Means(pattern, index.Name));
@@ -60,7 +63,7 @@ internal sealed record AskedIndices(IReadOnlyList<string> ToMend, RestoreRequest
     public static bool Matches(string pattern, string name) =>
         FileSystemName.MatchesSimpleExpression(pattern, name, ignoreCase: false);
 
-    /// <summary>The name of a data stream also means its backing indices.</summary>
+    /// <summary>Returns true if the pattern selects the index. A data stream's name also selects its backing indices.</summary>
     private static bool Means(string pattern, string index)
     {
         if (pattern == index || Matches($"*.ds-{pattern}-????.??.??-??????", index)) return true;
@@ -68,12 +71,14 @@ internal sealed record AskedIndices(IReadOnlyList<string> ToMend, RestoreRequest
         return Matches(pattern, index) && (RestoreSelection.IsUserData(index) || pattern[0] == '.');
     }
 
-    /// <summary>An index that a client has made meanwhile is younger than every snapshot.</summary>
+    /// <summary>
+    /// Returns true if the index was created before some snapshot. An index that a client has recreated since is newer than all snapshots.
+    /// </summary>
     private static bool IsOlderThanASnapshot(IndexSettings index, IReadOnlyList<SnapshotContent> snapshots) =>
         long.TryParse(index["index.creation_date"], out var created)
         && snapshots.Any(snapshot => snapshot.EndTimeInMillis >= created);
 
-    /// <summary>Returns the names that a pattern means in the snapshots, and that the cluster lacks.</summary>
+    /// <summary>Returns the names in the snapshots that match a pattern and do not exist in the cluster.</summary>
     private static IEnumerable<string> Missing(
         string pattern, RestoreRequest request, RestoreSite site, IReadOnlyList<SnapshotContent> snapshots)
     {
