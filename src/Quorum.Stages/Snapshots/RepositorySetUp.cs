@@ -3,11 +3,14 @@ using Quorum.Foundation;
 
 namespace Quorum.Snapshots;
 
-/// <summary>Sets up a repository and takes its first snapshot. A deployment does not fail for that: the smoke test judges it.</summary>
+/// <summary>
+/// Sets up a repository and takes its first snapshot. A failure here does not stop the deployment, because the smoke test checks the
+/// repository afterwards.
+/// </summary>
 /// <param name="isLocal">A local cluster is usually stopped at night, so an old snapshot there is no sign of a fault.</param>
 internal sealed class RepositorySetUp(ClusterSnapshots snapshots, IClock clock, bool isLocal)
 {
-    /// <summary>The first snapshot in a new bucket copies all data. The cluster's lock is not held for so long.</summary>
+    /// <summary>How long to wait for the first backup. It copies all data, and the cluster's lock should not be held that long.</summary>
     private static readonly TimeSpan ForFirstBackup = TimeSpan.FromMinutes(10);
 
     private bool IsBackup => snapshots.Goal.Name == RepositoryGoal.BackupName;
@@ -23,7 +26,7 @@ internal sealed class RepositorySetUp(ClusterSnapshots snapshots, IClock clock, 
             var repository = await snapshots.EnsureAsync(progress, cancellation);
             var found = await (repository.Changed ? snapshots.NewestHeadAsync(cancellation) : listing);
             var newest = await NewestAsync(found, repository, progress, cancellation);
-            var state = newest is null ? "the first snapshot goes on by itself" : $"newest {newest.Snapshot}";
+            var state = newest is null ? "the first snapshot continues in the background" : $"newest {newest.Snapshot}";
             return new(fact, $"{repository.Name} ({repository.Type}), {state}; policy {repository.Policy}");
         }
         catch (StageException failed)
@@ -38,7 +41,7 @@ internal sealed class RepositorySetUp(ClusterSnapshots snapshots, IClock clock, 
     {
         if (newest is null) return await FirstAsync(progress, cancellation);
 
-        // A shorter interval must hold from its first minute on, because the smoke test comes next.
+        // If the interval was just shortened, take an overdue snapshot now, because the smoke test checks its age next.
         var isDue = clock.Now - newest.Ended > snapshots.Goal.Schedule.Every;
         if (!isDue || !(isLocal || repository.Changed)) return newest;
 

@@ -9,12 +9,12 @@ namespace Quorum.Snapshots;
 /// </summary>
 public static class SnapshotChecksums
 {
-    /// <summary>The notes must fit into the 1024 bytes that Elasticsearch allows for a snapshot's metadata.</summary>
+    /// <summary>The checksums must fit into the 1024 bytes that Elasticsearch allows for a snapshot's metadata.</summary>
     private const int MostBytes = 1000, BytesPerIndex = 32;
 
-    /// <summary>Takes a snapshot of everything. It notes the largest indices, as many as fit.</summary>
+    /// <summary>Takes a full snapshot, and records the checksums of as many of the largest indices as fit into its metadata.</summary>
     /// <param name="reader">A client that may read documents.</param>
-    /// <exception cref="StageException">A noted index was written to during the snapshot.</exception>
+    /// <exception cref="StageException">An index with a checksum was written to during the snapshot.</exception>
     public static async Task<(SnapshotInfo Taken, string Noted)> TakeAsync(
         ClusterSnapshots snapshots,
         ElasticsearchClient reader,
@@ -35,7 +35,7 @@ public static class SnapshotChecksums
         var deleted = new List<string>();
         foreach (var (index, before) in noted)
         {
-            // The snapshot may now be the last copy of a deleted index, so it is kept.
+            // If an index was deleted in the meantime, keep the snapshot, because it may contain the index's last copy.
             var after = await ReadAsync(index);
             if (after is null) deleted.Add(index);
             if (after is null || after == before) continue;
@@ -44,7 +44,7 @@ public static class SnapshotChecksums
             throw new StageException(
                 $"Index {index} was written to during the snapshot, so its checksum is wrong. "
                     + "The snapshot was deleted.",
-                $"stop the writers and run again, or take one without checksums: {Advice.Snapshot}");
+                $"stop the writers and run again, or take a snapshot without checksums: {Advice.Snapshot}");
         }
 
         var unconfirmed = deleted is [] ? "" : $"; deleted during the snapshot, and not checked again: {Words.List(deleted)}";
@@ -64,7 +64,7 @@ public static class SnapshotChecksums
         }
     }
 
-    /// <returns>Null when the snapshot has none for the index.</returns>
+    /// <returns>The checksum that the snapshot has recorded for the index, or null.</returns>
     public static string? Noted(SnapshotContent snapshot, string index) =>
         (snapshot.Metadata?[ElasticsearchClient.NotesKey] as System.Text.Json.Nodes.JsonObject)?[index]?.ToString();
 

@@ -9,14 +9,14 @@ using Quorum.Settings;
 
 namespace Quorum.Snapshots;
 
-/// <summary>Takes a snapshot of everything now in each repository, and waits until it is complete.</summary>
-/// <param name="SnapshotChecksums">Notes checksums in the snapshot, for a restore to compare with.</param>
-/// <param name="SnapshotList">Lists the snapshots, and takes none.</param>
+/// <summary>Takes a full snapshot in each repository, and waits for it to finish.</summary>
+/// <param name="SnapshotChecksums">Records checksums in the snapshot, so that a restore can be verified.</param>
+/// <param name="SnapshotList">Lists the existing snapshots instead of taking a snapshot.</param>
 internal sealed record SnapshotCommand(bool SnapshotChecksums, bool SnapshotList = false) : Command
 {
     public override Effect Effect => SnapshotList ? Effect.Reads : Effect.ChangesCluster;
 
-    /// <summary>A snapshot that failed has left the cluster as it was.</summary>
+    /// <summary>Returns false, because a failed snapshot does not change the cluster.</summary>
     public override Task<bool> LeavesWorkAsync(CommandRun run, Exception failure) => Task.FromResult(false);
 
     public override async Task<StageOutcome> RunAsync(CommandRun run)
@@ -28,7 +28,7 @@ internal sealed record SnapshotCommand(bool SnapshotChecksums, bool SnapshotList
         var outcome = await TakeAsync(run, cluster, repositories[0]);
         if (repositories is not [_, var backup]) return outcome;
 
-        // The first one is told now, because the second may fail.
+        // Report the first snapshot now, because the snapshot in the backup repository may fail.
         run.Output.Say(outcome.Summary);
         var second = await TakeAsync(run, cluster, backup);
         return (outcome with { Summary = $"{outcome.Summary}; {second.Summary}" })
@@ -40,14 +40,15 @@ internal sealed record SnapshotCommand(bool SnapshotChecksums, bool SnapshotList
         var cluster = await run.ClusterAsync();
         var client = await cluster.ClientAsync(ClusterUse.Smoke, run.Cancellation);
         var warnings = await new SnapshotListing(run, client).PrintAsync();
-        return StageOutcome.Unchanged(Name, "listed the snapshots; they share files, so their sizes do not add up").Warn(warnings);
+        var summary = "listed the snapshots; they share files, so they use less storage than the sum of their sizes";
+        return StageOutcome.Unchanged(Name, summary).Warn(warnings);
     }
 
     private async Task<StageOutcome> TakeAsync(CommandRun run, ProvisionedCluster cluster, ClusterSnapshots snapshots)
     {
         var repository = await snapshots.EnsureAsync(run.Progress, run.Cancellation);
 
-        // A red index cannot be read for a checksum, and must not keep the others from being saved.
+        // Skip checksums on a red cluster. A red index cannot be read, and must not prevent a snapshot of the other indices.
         var reader = SnapshotChecksums ? await cluster.ClientAsync(ClusterUse.Drill, run.Cancellation) : null;
         var canNote = reader is not null && (await reader.HealthAsync(run.Cancellation)).Status != HealthStatus.Red;
         var (taken, noted) = canNote
@@ -71,10 +72,12 @@ internal sealed record SnapshotCommand(bool SnapshotChecksums, bool SnapshotList
 
     public StageOutcome Preview(QuorumSettings settings) => StageOutcome.Planned(
         Name,
-        "would register the snapshot repository unless it is there, take a snapshot of everything and verify it, "
-            + $"on {settings.ClusterName}");
+        $"would register the snapshot repository if needed, take a full snapshot of {settings.ClusterName} and verify it");
 
-    /// <summary>Only the snapshot of an interrupted run is adopted. Any other may be older than what the person wants saved.</summary>
+    /// <summary>
+    /// Takes a snapshot, or waits for the snapshot of the interrupted run that is being resumed. No other running snapshot is reused,
+    /// because it may predate the data that the user wants to save.
+    /// </summary>
     private static Task<SnapshotInfo> TakeOrAdoptAsync(ClusterSnapshots snapshots, CommandRun run) => run.Work.Resumed is null
         ? snapshots.TakeAsync("manual", null, run.Progress, run.Cancellation)
         : snapshots.TakeOrAdoptAsync("manual", run.Progress, run.Cancellation);

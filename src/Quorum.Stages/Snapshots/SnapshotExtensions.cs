@@ -4,19 +4,19 @@ using Quorum.Secrets;
 
 namespace Quorum.Snapshots;
 
-/// <summary>Gives a cluster its snapshots.</summary>
+/// <summary>Provides access to the snapshots of a provisioned cluster.</summary>
 internal static class SnapshotExtensions
 {
     extension(ProvisionedCluster cluster)
     {
-        /// <summary>Returns the cluster's snapshots, as this user may see them.</summary>
+        /// <summary>Returns the snapshots of the cluster's own repository, accessed with the specified login.</summary>
         public async Task<ClusterSnapshots> SnapshotsAsync(ClusterUse use, CancellationToken cancellation)
         {
             var goal = RepositoryGoal.For(cluster.Context.Settings, cluster.Infra);
             return new(await cluster.ClientAsync(use, cancellation), goal, cluster.Context.Clock);
         }
 
-        /// <summary>Returns the snapshots of the cluster's own repository, and then those of the second one if it has one.</summary>
+        /// <summary>Returns the cluster's own repository, followed by its backup repository if there is one.</summary>
         public async Task<List<ClusterSnapshots>> RepositoriesAsync(ClusterUse use, CancellationToken cancellation)
         {
             var own = await cluster.SnapshotsAsync(use, cancellation);

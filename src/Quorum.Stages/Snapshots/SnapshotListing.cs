@@ -8,7 +8,7 @@ namespace Quorum.Snapshots;
 /// <summary>Prints the snapshots of every registered repository, the newest first.</summary>
 internal sealed class SnapshotListing(CommandRun run, ElasticsearchClient client)
 {
-    /// <summary>A size takes a request whose answer describes every index, so only the newest snapshots get one.</summary>
+    /// <summary>How many of the newest snapshots are listed with a size. Each size needs a request that returns every index.</summary>
     private const int MostSizes = 20;
 
     /// <returns>A warning for each repository that could not be read.</returns>

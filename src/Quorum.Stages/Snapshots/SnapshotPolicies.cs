@@ -4,14 +4,14 @@ using Quorum.Infra.Config;
 namespace Quorum.Snapshots;
 
 /// <summary>
-/// Keeps the lifecycle policies of one repository. Snapshots thin out with age: frequent ones stay for two days, nightly ones
-/// for five weeks at most, and monthly ones after that.
+/// Manages the snapshot lifecycle policies of one repository. Frequent snapshots are kept for two days, nightly snapshots for up to five
+/// weeks, and monthly snapshots for longer.
 /// </summary>
 internal sealed class SnapshotPolicies(ElasticsearchClient client, RepositoryGoal goal)
 {
     private const int FrequentDays = 2, MostNightlyDays = 35;
 
-    /// <summary>A policy that no longer runs still deletes its snapshots when they expire.</summary>
+    /// <summary>A schedule that never fires. A retired policy uses it to stop taking snapshots but still delete expired ones.</summary>
     private const string Never = "0 0 0 1 1 ? 2099";
 
     private static readonly string[] Kinds = ["frequent", "nightly", "monthly"];
@@ -23,7 +23,7 @@ internal sealed class SnapshotPolicies(ElasticsearchClient client, RepositoryGoa
     /// <summary>Returns true for the name of one of Quorum's policies, in either repository.</summary>
     public static bool IsOwn(string policy) => IdsOf(RepositoryGoal.DefaultName).Concat(IdsOf(RepositoryGoal.BackupName)).Contains(policy);
 
-    /// <summary>The policies that run, the most frequent first. They start at different minutes, so that they seldom overlap.</summary>
+    /// <summary>Returns the active policies, most frequent first. They start at different minutes, so that they seldom overlap.</summary>
     public IEnumerable<SlmPolicyInfo> Wanted()
     {
         var (minute, hour) = IsOfBackup ? (10, 2) : (5, 1);
@@ -38,8 +38,8 @@ internal sealed class SnapshotPolicies(ElasticsearchClient client, RepositoryGoa
         if (Schedule.Days > MostNightlyDays) yield return Policy("monthly", $"0 45 {hour} 1 * ?", Schedule.Days) with { MinCount = 0 };
     }
 
-    /// <summary>Sets the policies where they differ. A restore of another cluster's global state may have brought that cluster's.</summary>
-    /// <returns>The policies in words, and whether one was changed.</returns>
+    /// <summary>Updates the policies that differ from the settings, e.g. after a restore of another cluster's global state.</summary>
+    /// <returns>A description of the policies, and whether any policy was changed.</returns>
     public async Task<(string Text, bool IsChanged)> EnsureAsync(IReadOnlyList<SlmPolicyInfo> present, CancellationToken cancellation)
     {
         var wanted = Wanted().ToList();
@@ -60,7 +60,7 @@ internal sealed class SnapshotPolicies(ElasticsearchClient client, RepositoryGoa
 
     private static string Describe(SlmPolicyInfo policy)
     {
-        var counts = policy.MaxCount > 0 ? $" ({policy.MinCount} to {policy.MaxCount})" : "";
+        var counts = policy.MaxCount > 0 ? $" ({policy.MinCount} to {policy.MaxCount} snapshots)" : "";
         return $"{policy.Id}, {policy.Schedule}, kept {policy.ExpireAfter}{counts}";
     }
 
@@ -84,7 +84,10 @@ internal sealed class SnapshotPolicies(ElasticsearchClient client, RepositoryGoa
         return true;
     }
 
-    /// <summary>Elasticsearch never deletes the snapshots of a deleted policy, so the policy stays until they have expired.</summary>
+    /// <summary>
+    /// Stops a policy that is no longer needed, and deletes it once its snapshots have expired. Elasticsearch never deletes the snapshots
+    /// of a deleted policy.
+    /// </summary>
     private async Task<bool> RetireAsync(string kind, IReadOnlyList<SlmPolicyInfo> present, CancellationToken cancellation)
     {
         var idle = Policy(kind, Never, kind == "frequent" ? FrequentDays : Schedule.Days) with { MinCount = 0 };
@@ -97,7 +100,10 @@ internal sealed class SnapshotPolicies(ElasticsearchClient client, RepositoryGoa
         return true;
     }
 
-    /// <summary>The snapshots stay in the bucket. The policies go last, because they show that the repository was Quorum's.</summary>
+    /// <summary>
+    /// Unregisters the backup repository and leaves its snapshots in the bucket. The policies are deleted last, because a retry needs them
+    /// to recognize the repository as Quorum's.
+    /// </summary>
     private async Task<bool> DropBackupAsync(IReadOnlyList<SlmPolicyInfo> present, CancellationToken cancellation)
     {
         var former = IdsOf(RepositoryGoal.BackupName).Intersect(present.Select(policy => policy.Id)).ToList();

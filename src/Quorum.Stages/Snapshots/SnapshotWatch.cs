@@ -4,16 +4,16 @@ using Quorum.Foundation;
 
 namespace Quorum.Snapshots;
 
-/// <summary>Follows a snapshot to its end. It waits as long as bytes are copied, because a first snapshot may take a day.</summary>
+/// <summary>Waits for a snapshot to finish, for as long as it makes progress. A first snapshot may take a day.</summary>
 internal sealed class SnapshotWatch(ElasticsearchClient client, IClock clock, IProgress<StageProgress> progress)
 {
     private static readonly TimeSpan StallLimit = TimeSpan.FromHours(2), ListedWithin = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan ShortestLook = TimeSpan.FromMilliseconds(250), LongestLook = TimeSpan.FromSeconds(10);
 
-    /// <summary>The question for the bytes goes to every data node, and most snapshots have ended before it is asked.</summary>
+    /// <summary>The delay before byte progress is queried. The query goes to every data node, and most snapshots finish sooner.</summary>
     private static readonly TimeSpan CountAfter = TimeSpan.FromSeconds(10);
 
-    /// <exception cref="StageException">It has copied nothing for a long time.</exception>
+    /// <exception cref="StageException">The snapshot has made no progress for a long time.</exception>
     public async Task<SnapshotInfo> EndOfAsync(string repository, string name, CancellationToken cancellation)
     {
         SnapshotInfo? seen = null;
@@ -21,7 +21,7 @@ internal sealed class SnapshotWatch(ElasticsearchClient client, IClock clock, IP
         var wait = new Wait($"the snapshot {name}", StallLimit, Wait.Growing(ShortestLook, LongestLook), clock);
         await foreach (var waited in wait.LooksAsync(cancellation))
         {
-            // Most snapshots have ended by the second look. The indices of one that takes long are read only at its end.
+            // Most snapshots finish by the second poll. For a longer snapshot, skip the index list until it has finished.
             var isLong = waited >= CountAfter;
             if (isLong) seen = await client.SnapshotHeadsAsync(repository, name, cancellation).FirstOrDefaultAsync(cancellation);
             if (!isLong || seen is { IsRunning: false })
@@ -37,12 +37,12 @@ internal sealed class SnapshotWatch(ElasticsearchClient client, IClock clock, IP
             progress.Report(step);
             if (seen is { IsRunning: false }) return seen;
             if (seen is null && waited > ListedWithin)
-                throw new StageException($"Snapshot {repository}/{name} is not listed.", Advice.Again);
+                throw new StageException($"Snapshot {repository}/{name} was requested, but is not listed in the repository.", Advice.Again);
         }
 
         throw new StageException(
             $"Snapshot {repository}/{name} is {seen?.State}, and has copied nothing for {Words.Span(StallLimit)}.",
-            $"GET /_snapshot/{repository}/{name}/_status shows which shards; then {Advice.Snapshot}");
+            $"find the stalled shards with GET /_snapshot/{repository}/{name}/_status; then {Advice.Snapshot}");
     }
 
     private async Task<SnapshotProgress?> RunningAsync(string name, CancellationToken cancellation)
@@ -53,7 +53,7 @@ internal sealed class SnapshotWatch(ElasticsearchClient client, IClock clock, IP
         }
         catch (ElasticsearchException busy) when (busy.IsTemporary)
         {
-            // One slow data node fails this question, but not the snapshot.
+            // One slow data node can fail the progress request while the snapshot itself continues.
             return null;
         }
     }

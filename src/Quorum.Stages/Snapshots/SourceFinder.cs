@@ -8,11 +8,11 @@ using Quorum.Snapshots.Restore;
 
 namespace Quorum.Snapshots;
 
-/// <summary>Finds the repository that a person means. It asks only the bucket, so the cluster that wrote there may be gone.</summary>
-/// <param name="option">The option that gave the source, for advice.</param>
+/// <summary>Finds the repository that the user specified. Only the bucket is queried, so the source cluster need not exist.</summary>
+/// <param name="option">The option that specified the source, for use in advice.</param>
 internal sealed class SourceFinder(CommandRun run, string option)
 {
-    /// <summary>Stands for this cluster's folder in the profile's backup bucket.</summary>
+    /// <summary>The keyword for this cluster's folder in the profile's backup bucket.</summary>
     private const string Backup = "backup";
 
     private QuorumSettings Settings => run.Settings;
@@ -40,14 +40,18 @@ internal sealed class SourceFinder(CommandRun run, string option)
         return isOfOneCluster ? place!.Folder : null;
     }
 
-    /// <summary>Each cluster that was ever formed under a name has a folder. Only a person knows which of several has the data.</summary>
+    /// <summary>
+    /// Returns the only backup folder for a cluster name. Each cluster ever created with that name has its own folder. If there are
+    /// several, the method throws, because the user must choose.
+    /// </summary>
     private async Task<string> OnlyFolderAsync(BackupBucket bucket, string cluster)
     {
         var folders = (await FoldersAsync(bucket, cluster)).OrderByDescending(folder => folder.Value).ToList();
         if (folders is [var only]) return SourceOf(only.Key);
         if (folders is [])
             throw new StageException(
-                $"{bucket.Name} has no backup of a cluster named {cluster}.", $"check the name and backupBucket: {Advice.Docs("backups")}");
+                $"Bucket {bucket.Name} has no backup of a cluster named {cluster}.",
+                $"check the cluster name and \"backupBucket\" in InfraOptions: {Advice.Docs("backups")}");
 
         var uuid = await run.Context.Store.ReadBootstrappedAsync(run.Cancellation);
         var own = BackupBucket.FolderStart(Settings.ClusterName, Settings.AccountId, Settings.Region) + uuid;
@@ -63,7 +67,7 @@ internal sealed class SourceFinder(CommandRun run, string option)
         string SourceOf(string folder) => $"{bucket.Name}/{folder}/@{bucket.Region}";
 
         Remedy Choice(string folder) =>
-            $"from {(IsOwn(folder) ? "this cluster's own" : "another cluster's")}: {Advice.Again.With(option, SourceOf(folder))}";
+            $"use {(IsOwn(folder) ? "this cluster's own" : "another cluster's")} backup: {Advice.Again.With(option, SourceOf(folder))}";
     }
 
     private async Task<Dictionary<string, DateTimeOffset>> FoldersAsync(BackupBucket bucket, string cluster)

@@ -6,12 +6,12 @@ using Quorum.Stack.Finding;
 
 namespace Quorum.Stack;
 
-/// <summary>Decides what becomes of each create whose end is unknown. It only reads.</summary>
-/// <param name="allows">A person drops a create about which Quorum is unsure with <c>forget-NAME</c>.</param>
+/// <summary>Decides which pending creates of an interrupted Pulumi update to import into the stack. Changes nothing.</summary>
+/// <param name="allows">Checks for <c>--allow forget-NAME</c>, with which the user discards an unclear pending create.</param>
 internal sealed class Adoption(Func<GraphResource, Task<Found>> find, Func<string, bool> allows)
 {
-    /// <returns>The resources to adopt, each with its id. The other creates never happened.</returns>
-    /// <exception cref="StageException">It cannot be told for some of them. All are named.</exception>
+    /// <returns>The resources to import, with their ids. The other pending resources were never created.</returns>
+    /// <exception cref="StageException">The outcome of some creates is unclear. The message lists them all.</exception>
     public async Task<List<GraphResource>> DecideAsync(StackState state)
     {
         var adopted = new List<GraphResource>();
@@ -19,11 +19,11 @@ internal sealed class Adoption(Func<GraphResource, Task<Found>> find, Func<strin
         foreach (var resource in state.PendingCreates.Where(each => !allows(Consent(each))))
         {
             var found = await AwsFailures.Explain(
-                "AWS could not be asked what an interrupted update has made", "those to list it", () => find(resource));
+                "The resources of an interrupted update could not be looked up in AWS", "to list these resources", () => find(resource));
             var known = state.Graph.ByUrn(resource.Urn);
             var strays = found.Ids.Except(state.Graph.OfType(resource.Type).Select(each => each.Id ?? "")).ToList();
 
-            // A name is unique. If the stack has got the resource since, there is no second one.
+            // Names are unique in AWS. If the stack now has the named resource, no duplicate can exist.
             if (known is not null && found.IsAName) continue;
 
             if (DoubtAbout(found, strays, known) is { } doubt) doubts.Add((resource, doubt));
@@ -47,8 +47,9 @@ internal sealed class Adoption(Func<GraphResource, Task<Found>> find, Func<strin
         var lines = doubts.Select(doubt => $"{Environment.NewLine}  {doubt.Resource.Name} ({doubt.Resource.Type}): {doubt.Why}");
         var forget = Advice.Again.With("--allow", string.Join('+', doubts.Select(doubt => Consent(doubt.Resource))));
         return new(
-            $"An update was broken off while it created these, and Quorum cannot tell what to adopt:{string.Concat(lines)}",
-            $"look at each in AWS, and remove what is there twice or half made; a volume may hold data: {Advice.Docs("runner-died")}\n"
-                + $"if Quorum cannot look it up, and the account has none that the stack lacks: {forget}");
+            "A stack update was interrupted while it was creating these resources, "
+                + $"and Quorum cannot determine what to import into the stack:{string.Concat(lines)}",
+            $"check each resource in AWS, and delete duplicate or incomplete ones; a volume may hold data: {Advice.Docs("runner-died")}\n"
+                + $"if Quorum cannot look a resource up, and you have checked that none was left outside the stack: {forget}");
     }
 }

@@ -9,10 +9,13 @@ using Quorum.Stack.Finding;
 
 namespace Quorum.Stack;
 
-/// <summary>The stack of the cluster that the settings name. It is checked when it is opened, and every write goes through it.</summary>
+/// <summary>
+/// The Pulumi stack of the configured cluster. Opening it verifies that it belongs to that cluster. All changes to the stack go through
+/// this class.
+/// </summary>
 internal sealed class ClusterStack : IDisposable
 {
-    /// <summary>So many fit into a standard SSM parameter.</summary>
+    /// <summary>The number of recorded Pulumi runs that fit into a standard SSM parameter.</summary>
     private const int MostRuns = 6;
 
     private static readonly Question Export = new(Topic.Stack, nameof(StackState));
@@ -39,14 +42,14 @@ internal sealed class ClusterStack : IDisposable
 
     public StackClients Clients => field ??= _access.Clients?.Invoke() ?? StackClients.Of(_ownClients = new(Settings));
 
-    /// <summary>Null on the embedded AWS, where reading the state costs nothing.</summary>
+    /// <summary>The run's cache. Null on the embedded AWS, where reading the state is cheap.</summary>
     private Facts? Facts => Settings.Cloud == CloudKind.Aws ? Clients.Facts : null;
 
     private bool IsUnsettled => State.Pending.Count > 0
         || RepairNote.In(State.Graph) is not null
         || Ownership.UnsettledIn(State, Settings.ClusterName).Any();
 
-    /// <exception cref="WrongStackException">It belongs to another cluster, or this cluster has another.</exception>
+    /// <exception cref="WrongStackException">The stack belongs to another cluster, or this cluster has another stack.</exception>
     public static async Task<ClusterStack> OpenAsync(
         StackAccess access, QuorumSettings settings, bool writes, IProgress<StageProgress>? progress, CancellationToken cancellation)
     {
@@ -55,7 +58,7 @@ internal sealed class ClusterStack : IDisposable
         {
             await (access.SharesExport && !writes ? stack.ReadOnceAsync(cancellation) : stack.ReadAsync(cancellation));
 
-            // An embedded AWS has one stack, which lies beside it. LocalClusterName guards that.
+            // An embedded AWS has only one stack, stored next to its own data, and LocalClusterName checks that stack instead.
             if (settings.Cloud == CloudKind.Aws) await new StackGuard(settings, stack.Clients).RequireAsync(stack.State, cancellation);
             return stack;
         }
@@ -73,15 +76,15 @@ internal sealed class ClusterStack : IDisposable
     }
 
     /// <summary>
-    /// Removes the lock of a run that died, and settles what that run was creating or deleting. It reads no other resource, so
-    /// the guards see others' changes as they would without the failure.
+    /// Removes the stack lock of a crashed run, and resolves that run's pending creates and deletes. No other resource is refreshed, so the
+    /// guards still detect changes that were made outside Quorum.
     /// </summary>
     public async Task RepairAsync(CancellationToken cancellation)
     {
         var record = await RecordAsync(cancellation);
         if (!State.Exists || (!IsUnsettled && record.Runs.Count == 0)) return;
 
-        // A refresh comes first because it needs the lock: an update that still runs has pending operations too.
+        // Refresh first, because a refresh needs the stack lock. This rules out pending operations of an update that is still running.
         var settling = new SavedRefresh(this, cancellation);
         var deleting = State.PendingDeletes.Where(urn => State.Graph.ByUrn(urn) is not null).ToList();
         await Engine.ConfigureAsync(AmiLock.Pinned(Settings), cancellation);
@@ -89,7 +92,10 @@ internal sealed class ClusterStack : IDisposable
         if (IsUnsettled || deleting.Count > 0) await settling.SettleAsync(await new Strays(this, cancellation).DecideAsync());
     }
 
-    /// <summary>Makes the next repair look these creates up, and refresh these URNs. The note takes over the pending operations.</summary>
+    /// <summary>
+    /// Saves a note that makes the next repair look up these creates and refresh these URNs. The stack's pending operations are moved into
+    /// the note.
+    /// </summary>
     public async Task NoteForRepairAsync(IEnumerable<GraphResource> creates, IEnumerable<string> stale, CancellationToken cancellation)
     {
         await ReadAsync(cancellation);
@@ -98,24 +104,27 @@ internal sealed class ClusterStack : IDisposable
         await MendAsync(new() { Note = note }, cancellation, staysOnRecord: true);
     }
 
-    /// <summary>Takes resources out of the state, and leaves them in the account. The next update makes new ones.</summary>
+    /// <summary>Removes resources from the Pulumi state but leaves them in the account. The next update creates new ones.</summary>
     public async Task ForgetAsync(IReadOnlyList<GraphResource> resources, CancellationToken cancellation)
     {
         if (resources.Count == 0) return;
 
         await Engine.ConfigureAsync(AmiLock.Pinned(Settings), cancellation);
         await MendAsync(new() { Forgotten = [.. resources.Select(resource => resource.Urn)] }, cancellation);
-        foreach (var resource in resources) Log.Tell(resource.Name, "is made anew", "the former one is kept");
+        foreach (var resource in resources) Log.Tell(resource.Name, "will be recreated", "the previous resource is kept");
     }
 
-    /// <param name="staysOnRecord">A refresh must follow.</param>
+    /// <param name="staysOnRecord">True to keep the stack marked as unfinished, because a refresh must follow.</param>
     public async Task MendAsync(StackMend mend, CancellationToken cancellation, bool staysOnRecord = false)
     {
         await WriteAsync(() => Engine.MendAsync(mend, cancellation), cancellation, staysOnRecord);
         await ReadAsync(cancellation);
     }
 
-    /// <summary>This also saves the tags of others. <see cref="SavedRefresh"/> takes them out again.</summary>
+    /// <summary>
+    /// Refreshes the state from AWS. This also saves tags that others have added, which <see cref="SavedRefresh"/> removes from the state
+    /// again.
+    /// </summary>
     /// <param name="urns">Null for all resources.</param>
     public async Task RefreshAsync(IReadOnlyList<string>? urns, CancellationToken cancellation)
     {
@@ -128,13 +137,16 @@ internal sealed class ClusterStack : IDisposable
     {
         foreach (var urn in urns)
         {
-            _progress.Report(new(urn.Split("::")[^1], "lifting the protection"));
+            _progress.Report(new(urn.Split("::")[^1], "removing deletion protection"));
             await WriteAsync(() => Engine.UnprotectAsync(urn, cancellation), cancellation, staysOnRecord: true);
         }
     }
 
-    /// <summary>Runs one command that takes the stack's lock. It is noted first, so that any machine can tell whose a lock is.</summary>
-    /// <param name="staysOnRecord">Another command follows, and until it has ended the stack counts as unfinished.</param>
+    /// <summary>
+    /// Runs one Pulumi command that takes the stack's lock. The run is first recorded in SSM, so that any machine can identify the lock's
+    /// owner.
+    /// </summary>
+    /// <param name="staysOnRecord">True to keep the stack marked as unfinished until a following command has finished.</param>
     public async Task WriteAsync(Func<Task> command, CancellationToken cancellation, bool staysOnRecord = false)
     {
         var earlier = (await RecordAsync(cancellation)).Runs;
@@ -148,7 +160,7 @@ internal sealed class ClusterStack : IDisposable
         {
             await NoteAsync(earlier);
 
-            // Pulumi can only remove all locks at once, so all of them must be ours.
+            // Pulumi can only remove all locks at once, so every lock must belong to a Quorum run that has died.
             if (!locked.AreAll(held => earlier.Any(run => run.HasLeft(held, Clients.HoldsClusterLock)))) throw;
 
             Log.Tell(Settings.Profile, "removing the lock of a run that died");
@@ -159,7 +171,7 @@ internal sealed class ClusterStack : IDisposable
         }
         catch (Exception)
         {
-            // The engine may have crashed with its lock. The failure itself matters more than this note.
+            // Keep the run on record, because Pulumi may have crashed and left its lock. An error here must not hide the original one.
             var noting = NoteAsync([.. earlier.TakeLast(MostRuns - 1), own.EndedAt(_access.Clock.Now)]);
             await noting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             throw;
@@ -173,14 +185,14 @@ internal sealed class ClusterStack : IDisposable
         else await NoteAsync([]);
     }
 
-    /// <summary>Tells a cluster of an earlier release where its state is.</summary>
+    /// <summary>Records the location of the Pulumi state in SSM, for a cluster that an earlier release deployed without it.</summary>
     public async Task NoteHomeAsync(CancellationToken cancellation)
     {
         var record = await RecordAsync(cancellation);
         if (record.Home is null) await NoteAsync(record.Runs);
     }
 
-    /// <summary>Frees the cluster's name for any stack.</summary>
+    /// <summary>Clears the recorded location of the state, so that any stack can use the cluster's name.</summary>
     public Task ForgetHomeAsync() => StackRecord.None.WriteAsync(Clients.Ssm, Settings);
 
     public void Dispose()

@@ -18,13 +18,11 @@ public sealed class DestroyStage(IClock? clock = null, HttpMessageHandler? handl
 
     private StackAccess Access => new(clock ?? SystemClock.Instance, handler, Clients);
 
-    /// <summary>Plans from the stack. Without credentials or Pulumi, it goes by what the settings declare.</summary>
+    /// <summary>Plans the deletion from the stack's state. Without credentials or Pulumi, it plans from the settings instead.</summary>
     public static async Task<DestroyPlan> PlanAsync(QuorumSettings settings, IReadOnlyCollection<string> named) =>
         (await new DestroyStage().PreviewAsync(settings, named, CancellationToken.None)).Plan;
 
-    /// <summary>
-    /// Checks that Pulumi can carry the plan out, before the caller stops the cluster for it. Deletes nothing.
-    /// </summary>
+    /// <summary>Checks that Pulumi can execute the plan, without deleting anything. Call this before stopping the cluster.</summary>
     /// <exception cref="StageException">The CLI is missing or too old, or the stack cannot be opened.</exception>
     public static async Task RequireAsync(QuorumSettings settings, DestroyPlan plan, CancellationToken cancellation)
     {
@@ -52,7 +50,7 @@ public sealed class DestroyStage(IClock? clock = null, HttpMessageHandler? handl
         return await teardown.RunAsync(plan, cancellation);
     }
 
-    /// <returns>With the plan, the stack that it is of, or else why that could not be read.</returns>
+    /// <returns>The plan, and either the stack that it is based on or the reason why the stack could not be read.</returns>
     internal async Task<(DestroyPlan Plan, ResourceGraph? Stack, string? Unread)> PreviewAsync(
         QuorumSettings settings, IReadOnlyCollection<string> named, CancellationToken cancellation)
     {

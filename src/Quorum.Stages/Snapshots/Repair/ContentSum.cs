@@ -7,16 +7,13 @@ using Quorum.Elasticsearch;
 namespace Quorum.Snapshots.Repair;
 
 /// <summary>
-/// A checksum of documents, each with its id, routing, version and source. It does not depend on their order, and keeps
-/// none of them.
+/// A checksum over the id, routing, version and source of documents. It is independent of their order and keeps no document in memory.
 /// </summary>
-/// <param name="allowsRounding">
-/// From 9.2 on, Elasticsearch computes a vector back from its index, and the last digit may change with each copy.
-/// Lists of numbers are then compared by a weighted sum.
-/// </param>
+/// <param name="allowsRounding">True to compare arrays of numbers approximately, by a weighted sum. Elasticsearch 9.2 and later rebuild
+/// vectors from the index, so the last digit may change with each copy.</param>
 internal sealed class ContentSum(bool allowsRounding = false)
 {
-    /// <summary>A few steps of a 32-bit number.</summary>
+    /// <summary>The relative tolerance: a few times the precision of a 32-bit float.</summary>
     private const double Rounding = 1e-6;
 
     private UInt128 _hashes;
@@ -37,7 +34,7 @@ internal sealed class ContentSum(bool allowsRounding = false)
         _hashes = unchecked(_hashes + BinaryPrimitives.ReadUInt128LittleEndian(hash));
         Count++;
 
-        // The weights come from the document and the place, so that exchanged numbers give another sum.
+        // Each weight depends on the document and the number's position, so swapping two numbers changes the sum.
         foreach (var (place, number) in numbers.Index())
         {
             var weighted = number * (1 + hash[place % hash.Length]);
@@ -58,7 +55,7 @@ internal sealed class ContentSum(bool allowsRounding = false)
         Count == other.Count && _hashes == other._hashes
         && Math.Abs(_numbers - other._numbers) <= Rounding * _magnitude;
 
-    /// <summary>Writes a value to the text, except for its lists of numbers.</summary>
+    /// <summary>Appends a JSON value to the text, but collects the numbers in its arrays separately.</summary>
     private static void Split(JsonElement value, StringBuilder text, List<double> numbers)
     {
         if (value.ValueKind == JsonValueKind.Object)

@@ -1,10 +1,10 @@
 namespace Quorum.Snapshots.Repair;
 
 /// <summary>
-/// Where a snapshot is restored beside an index that cannot be refilled. People may stop after that step, or have an
-/// older copy under the usual name. Advice that ignored this would be refused, and lead back to itself.
+/// The prefix to recommend for restoring a copy of an index that cannot be repaired. The user may already have restored that copy, or an
+/// older copy may have the default name. Recommending a name that is taken would fail with the same advice again.
 /// </summary>
-/// <param name="IsMade">The snapshot is restored under this prefix already. Otherwise the name is free.</param>
+/// <param name="IsMade">True if the snapshot is already restored under this prefix. False if the name is free.</param>
 internal sealed record CopyBeside(string Prefix, bool IsMade)
 {
     public static async Task<CopyBeside> FindAsync(MendSite site, DamagedIndex index, CancellationToken cancellation)

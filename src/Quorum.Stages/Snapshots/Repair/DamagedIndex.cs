@@ -6,18 +6,16 @@ namespace Quorum.Snapshots.Repair;
 /// <param name="Missing">The numbers of the shards that have no primary.</param>
 internal sealed record DamagedIndex(string Name, int Shards, int[] Missing, SnapshotContent Snapshot)
 {
-    /// <summary>The shards that an earlier release has started empty, and has not finished filling.</summary>
+    /// <summary>The shards that an earlier Quorum release allocated as empty primaries and did not finish refilling.</summary>
     public int[] Emptied { get; init; } = [];
 
-    /// <summary>
-    /// The nodes with an outdated copy of a missing shard. A person has chosen the snapshot over them.
-    /// </summary>
+    /// <summary>The nodes with an outdated copy of a missing shard. The user has chosen to use the snapshot instead.</summary>
     public string[] OutdatedOn { get; init; } = [];
 
-    /// <summary>The data stream whose writes can go past it. Without one, its writers meet its block.</summary>
+    /// <summary>The data stream that can send its writes to another index during the repair. If null, writes are rejected.</summary>
     public string? Stream { get; init; }
 
-    /// <summary>Null until the mend is planned.</summary>
+    /// <summary>The estimated duration of the repair, or null until the repair is planned.</summary>
     public MendTime? Time { get; init; }
 
     /// <summary>The shards that get the snapshot's documents.</summary>

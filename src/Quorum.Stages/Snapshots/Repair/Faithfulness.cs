@@ -6,18 +6,18 @@ namespace Quorum.Snapshots.Repair;
 /// <summary>Decides whether reading an index's documents and writing them again gives the same index.</summary>
 internal static class Faithfulness
 {
-    /// <returns>Why it does not; null when it does.</returns>
+    /// <returns>The reason why a rewritten index would differ, or null if it would be identical.</returns>
     public static string? WhyNot(IndexDefinition index)
     {
         var source = index.Mappings["_source"];
         var sourceMode = source?["mode"]?.ToString() ?? index["index.mapping.source.mode"] ?? "stored";
         var indexMode = index["index.mode"] ?? "standard";
 
-        if ($"{source?["enabled"]}" == "false") return "it keeps no _source";
+        if ($"{source?["enabled"]}" == "false") return "its _source is disabled";
         if (IsSet(source?["excludes"]) || IsSet(source?["includes"])) return "its mapping leaves fields out of _source";
         if (!Is(sourceMode, "stored")) return "it does not store _source as it was written";
-        if (!Is(indexMode, "standard") && !Is(indexMode, "lookup")) return $"it has the mode {indexMode}";
-        if (HasType(index.Mappings, "semantic_text")) return "its semantic_text would be computed again";
+        if (!Is(indexMode, "standard") && !Is(indexMode, "lookup")) return $"its index.mode is {indexMode}";
+        if (HasType(index.Mappings, "semantic_text")) return "its semantic_text fields would be computed again";
         return null;
     }
 

@@ -6,8 +6,8 @@ using Quorum.Snapshots.Choice;
 namespace Quorum.Snapshots.Repair;
 
 /// <summary>
-/// Mends one index, and never deletes it. It blocks writes, proves a copy, and has Elasticsearch restore that onto the
-/// closed index, which keeps its aliases. Every step before that restore can be taken back.
+/// Repairs one index without deleting it. The repair blocks writes, builds and verifies a copy, and restores the copy over the closed
+/// index, which keeps its aliases. Every step before that restore can be reverted.
 /// </summary>
 internal sealed class IndexMend(MendSite site, MendStore store, string name, Action<string> warn)
 {
@@ -18,7 +18,7 @@ internal sealed class IndexMend(MendSite site, MendStore store, string name, Act
     private OpenMend Open => store.Record.Of(name)!;
 
     /// <summary>
-    /// Proves the replacement. An interrupted run is begun again, because the index still has all it had.
+    /// Builds and verifies the replacement. After an interruption this step starts over, because the index's data is still unchanged.
     /// </summary>
     /// <exception cref="StageException">The index must not be replaced.</exception>
     public async Task PrepareAsync(DamagedIndex index, CancellationToken cancellation)
@@ -41,7 +41,7 @@ internal sealed class IndexMend(MendSite site, MendStore store, string name, Act
         if (today.IsClosed && !index.IsAllLost) await Client.OpenIndexAsync(name, cancellation);
         await RequireAsPlannedAsync(index, cancellation);
 
-        // Clients may have added fields until writes were held.
+        // Read the mappings again, because clients may have added fields before writes were blocked.
         var held = await Client.DefinitionOfAsync(name, cancellation);
         var replacement = await new ProvedCopy(site, index, held, SettingsOf(held)).CompleteAsync(cancellation);
 
@@ -49,14 +49,14 @@ internal sealed class IndexMend(MendSite site, MendStore store, string name, Act
         await store.SaveAsync(mend with { Replacement = replacement }, cancellation);
     }
 
-    /// <summary>Restores the proved copy onto the index. This gives up the lost shards.</summary>
+    /// <summary>Restores the verified copy over the index. After this step, the original lost shards can never be recovered.</summary>
     public async Task ReplaceAsync(CancellationToken cancellation)
     {
         var replacement = Open.Replacement!;
         var today = await Client.DefinitionOfAsync(name, cancellation);
         var names = await Client.NamesInUseAsync(cancellation);
         var hasCopy = names.Contains(replacement.Copy);
-        if (!hasCopy) warn($"{replacement.Copy} is gone, so {name} may have settings of {replacement.Snapshot} again");
+        if (!hasCopy) warn($"the copy {replacement.Copy} is gone, so {name} may get old settings from snapshot {replacement.Snapshot}");
 
         var copy = hasCopy ? await Client.DefinitionOfAsync(replacement.Copy, cancellation) : today;
         var order = SettingsOf(today).InPlace(replacement.Name, name, copy);
@@ -65,7 +65,7 @@ internal sealed class IndexMend(MendSite site, MendStore store, string name, Act
         await Client.RestoreIndexAsync(MendSite.Repository, replacement.Snapshot, order, cancellation);
 
         var dead = DeadFilters();
-        if (dead.Length > 0) warn($"{name} came back without {RestoreSelection.Listed(dead)}, which no node matches");
+        if (dead.Length > 0) warn($"restored {name} without the allocation filters that no node matches: {RestoreSelection.Listed(dead)}");
     }
 
     public async Task<bool> HasReplacedAsync(CancellationToken cancellation) =>
@@ -79,7 +79,7 @@ internal sealed class IndexMend(MendSite site, MendStore store, string name, Act
         var today = await Client.DefinitionOfAsync(name, cancellation);
         if (Open.IsProved) return;
 
-        // Somebody has let clients write again, so the copy says nothing of the index any more.
+        // Somebody has lifted the write block, so the index may legitimately differ from the copy.
         if (!today.RefusesWrites)
         {
             warn($"{name} was not compared with its copy, because its write block was lifted meanwhile");
@@ -90,14 +90,12 @@ internal sealed class IndexMend(MendSite site, MendStore store, string name, Act
         if (today.IsClosed || !await StartsAsync(cancellation)) await ReplaceAsync(cancellation);
     }
 
-    /// <summary>
-    /// Compares the index with the proved copy. Only then may clients write, and is the copy deleted.
-    /// </summary>
-    /// <returns>What the index holds now.</returns>
+    /// <summary>Compares the index with the verified copy. If they match, allows writes again and deletes the copy.</summary>
+    /// <returns>A summary of what the index now contains.</returns>
     public async Task<string> FinishAsync(CancellationToken cancellation)
     {
         var mend = Open;
-        var result = $"{mend} is mended";
+        var result = $"{mend} is repaired";
         if (!mend.IsProved)
         {
             await site.AwaitPrimariesAsync(name, cancellation);
@@ -109,8 +107,8 @@ internal sealed class IndexMend(MendSite site, MendStore store, string name, Act
         return result;
     }
 
-    /// <summary>Makes the index as open and as writable as it was, and deletes the scratch copies.</summary>
-    /// <param name="keepsRefill">An earlier release's refill stays in the record, for a later run.</param>
+    /// <summary>Returns the index to its original open or closed state and write block, and deletes the temporary copies.</summary>
+    /// <param name="keepsRefill">True to keep an earlier release's unfinished refill in the record, for a later run.</param>
     public async Task TakeBackAsync(bool keepsRefill, CancellationToken cancellation)
     {
         var mend = Open;
@@ -127,7 +125,7 @@ internal sealed class IndexMend(MendSite site, MendStore store, string name, Act
         await store.RemoveAsync(name, cancellation);
     }
 
-    /// <summary>Makes the index as open and as writable as it was, also after Ctrl+C. The record stays.</summary>
+    /// <summary>Returns the index to its original open or closed state and write block, even after Ctrl+C. Keeps the record.</summary>
     public async Task ReleaseAsync()
     {
         var before = store.Record.Of(name)?.Before;
@@ -154,7 +152,10 @@ internal sealed class IndexMend(MendSite site, MendStore store, string name, Act
         return ArchivedSettings.ClearAsync(Client, [new(name, settings)], warn, cancellation);
     }
 
-    /// <summary>An interrupted run may have blocked, opened or closed the index. Its record knows how it was.</summary>
+    /// <summary>
+    /// Returns the index's state before the repair. Prefers the recorded state, because an interrupted run may have blocked, opened or
+    /// closed the index.
+    /// </summary>
     private IndexBefore BeforeOf(IndexDefinition today)
     {
         var recorded = store.Record.Of(name)?.Before;
@@ -163,7 +164,7 @@ internal sealed class IndexMend(MendSite site, MendStore store, string name, Act
         return new(today.Uuid, today.History, today.IsClosed, today.RefusesWrites);
     }
 
-    /// <summary>A slot may have left, or a volume may have come back, since the plan was made.</summary>
+    /// <summary>Throws if the shard copies have changed since planning, e.g. because a slot left or a volume was reattached.</summary>
     private async Task RequireAsPlannedAsync(DamagedIndex index, CancellationToken cancellation)
     {
         var lost = await LostShards.ReadAsync(site, name, cancellation);
@@ -173,8 +174,8 @@ internal sealed class IndexMend(MendSite site, MendStore store, string name, Act
         var hasNewCopy = lost.Outdated.Exists(copy => !index.OutdatedOn.Contains(copy.OutdatedOn));
         if (hasNewCopy || !lost.Numbers.SequenceEqual(index.Missing))
             throw new StageException(
-                "The cluster has other copies of its shards than were planned.",
-                $"{Advice.Status} shows the cluster as it is now");
+                $"The available shard copies of {name} have changed since the repair was planned.",
+                $"check the cluster's current state with {Advice.Status}");
     }
 
     private async Task<bool> StartsAsync(CancellationToken cancellation)
@@ -208,7 +209,7 @@ internal sealed class IndexMend(MendSite site, MendStore store, string name, Act
         if (surviving.Length == 0) return result;
 
         var kept = await Client.CountInAsync(name, surviving, cancellation);
-        return $"{result}, and its other shards kept their {kept}";
+        return $"{result}, and its other shards kept their {Words.Count(kept, "document")}";
     }
 
     private StageException Different(string copy)
@@ -218,8 +219,8 @@ internal sealed class IndexMend(MendSite site, MendStore store, string name, Act
             .With("--curl-as", "elastic")
             .With("--confirm", site.ClusterName);
         return new(
-            $"{name} differs from its proved copy {copy}. That copy stays, and writes are still refused.",
-            $"have it restored once more: {close}, then {Advice.Again}");
+            $"Index {name} differs from its verified copy {copy}. The copy is kept, and writes to the index are still refused.",
+            $"close the index to have it restored again: {close}, then {Advice.Again}");
     }
 
     private MendSettings SettingsOf(IndexDefinition today) => new(today, DeadFilters());

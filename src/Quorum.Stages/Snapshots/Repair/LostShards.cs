@@ -4,8 +4,8 @@ using Quorum.Foundation;
 namespace Quorum.Snapshots.Repair;
 
 /// <summary>
-/// What the cluster knows of an index's shards that have no primary. Once a shard is given up, it cannot come back with
-/// its volume, so this is read for the plan, and again before that step.
+/// The state of an index's shards that have no primary. Once a shard is replaced, its original data cannot be recovered even if its volume
+/// returns. The state is therefore read for the plan and again just before the replacement.
 /// </summary>
 /// <param name="Away">The slots that are not in the cluster.</param>
 internal sealed record LostShards(string Index, IReadOnlyList<ShardSearch> Searches, IReadOnlyList<string> Away)
@@ -16,7 +16,10 @@ internal sealed record LostShards(string Index, IReadOnlyList<ShardSearch> Searc
 
     public List<ShardSearch> Outdated => [.. Searches.Where(search => search.OutdatedOn is not null)];
 
-    /// <summary>Waits while Elasticsearch is still looking, as it does after a node joins or an index opens.</summary>
+    /// <summary>
+    /// Reads the lost shards. Waits while Elasticsearch is still searching for shard copies, as it does after a node joins or an index
+    /// opens.
+    /// </summary>
     public static async Task<LostShards> ReadAsync(MendSite site, string index, CancellationToken cancellation)
     {
         var searches = new List<ShardSearch>();
@@ -35,20 +38,20 @@ internal sealed record LostShards(string Index, IReadOnlyList<ShardSearch> Searc
         return new(index, searches, [.. site.Slots.Except(nodes.Select(node => node.Name))]);
     }
 
-    /// <returns>Why a shard may still come back by itself; null when none can.</returns>
+    /// <returns>The reason why a shard may still recover without a restore, or null if no shard can.</returns>
     public Problem? Hope()
     {
         if (Searches.Count > 0 && Away.Count > 0)
             return new(
-                $"{this} was not given up: it may be on {RestoreSelection.Listed(Away)}, which the cluster lacks",
-                $"{Advice.Status} says how to bring that slot back\nif it cannot come back: {Advice.Docs("red")}");
+                $"{this} was not replaced, because its data may be on a slot that is not in the cluster: {RestoreSelection.Listed(Away)}",
+                $"find out how to recover the slot with {Advice.Status}\nif the slot cannot be recovered: {Advice.Docs("red")}");
 
         var found = Searches.FirstOrDefault(search => !search.IsLost);
         if (found is null) return null;
 
         return new(
-            $"{Index}[{found.Shard}] was not given up: {found.Why}",
-            $"{Advice.Status} says what keeps it from starting\nsee {Advice.Docs("red")}");
+            $"{Index}[{found.Shard}] was not replaced: {found.Why}",
+            $"find out why the shard does not start with {Advice.Status}\nsee {Advice.Docs("red")}");
     }
 
     public override string ToString() => DamagedIndex.Label(Index, Numbers);

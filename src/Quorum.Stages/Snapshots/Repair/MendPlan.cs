@@ -5,13 +5,13 @@ namespace Quorum.Snapshots.Repair;
 /// <summary>What a restore does about the indices that exist and have lost shards.</summary>
 internal sealed class MendPlan
 {
-    /// <summary>These are mended from the beginning. Each gives up shards, which cannot be taken back.</summary>
+    /// <summary>The indices whose repair starts from the beginning. Each repair irreversibly replaces the lost shards.</summary>
     public List<DamagedIndex> Damaged { get; } = [];
 
-    /// <summary>An earlier run has already replaced these.</summary>
+    /// <summary>The repairs in which an earlier run has already replaced the index.</summary>
     public List<OpenMend> Replaced { get; } = [];
 
-    /// <summary>An earlier run began these, and they need no mending any more, or cannot get it now.</summary>
+    /// <summary>The repairs that an earlier run began and that are no longer needed, or are not possible now.</summary>
     public List<OpenMend> Abandoned { get; } = [];
 
     public List<LeftIndex> Left { get; } = [];
@@ -26,8 +26,8 @@ internal sealed class MendPlan
 
     public IEnumerable<string> Lines()
     {
-        foreach (var mend in Replaced) yield return $"Finish {mend}: compare it with its proved copy, and allow writes";
-        foreach (var mend in Abandoned) yield return $"End the unfinished restore of {mend.Index}, and leave it";
+        foreach (var mend in Replaced) yield return $"Finish {mend}: compare it with its verified copy, and allow writes";
+        foreach (var mend in Abandoned) yield return $"Cancel the unfinished restore of {mend.Index}, and leave its data unchanged";
         foreach (var line in Damaged.SelectMany(LinesOf)) yield return line;
         foreach (var name in Whole) yield return $"Skip {name}: it exists, and has lost no shard";
         foreach (var left in Left) yield return $"Skip {left.Name}: {left.Problem}";
@@ -42,22 +42,22 @@ internal sealed class MendPlan
     private static IEnumerable<string> LinesOf(DamagedIndex index)
     {
         var taken = Durations.Day(index.Snapshot.Started);
-        var survivors = index.Surviving.Length == 0 ? "" : "all that its other shards hold, and ";
-        yield return $"Mend {index} from snapshot {index.Snapshot.Snapshot}, taken {taken}";
-        yield return $"  keeps   {survivors}today's aliases, settings and mappings";
-        yield return $"  loses   for good every write and delete in {index} after {taken}";
+        var survivors = index.Surviving.Length == 0 ? "" : "all documents in the other shards, and ";
+        yield return $"Repair {index} from snapshot {index.Snapshot.Snapshot}, taken {taken}";
+        yield return $"  keeps   {survivors}the current aliases, settings and mappings";
+        yield return $"  loses   every write and delete in {index} after {taken}, permanently";
 
         foreach (var line in index.Time?.Lines() ?? []) yield return line;
         if (index.OutdatedOn.Length > 0) yield return $"  deletes the outdated copy on {Words.List(index.OutdatedOn)}";
-        if (index.Emptied.Length > 0) yield return "  keeps   what clients have written since an earlier refill began";
+        if (index.Emptied.Length > 0) yield return "  keeps   what clients have written since an earlier, unfinished repair began";
         if (index.Stream is not null)
         {
-            yield return $"  rolls   {index.Stream} over first if this is its write index, so that its shippers can go on";
+            yield return $"  rolls   over data stream {index.Stream} first if this is its write index, so that shippers can keep writing";
             yield return "  refuses reads while the index is replaced";
             yield break;
         }
 
-        yield return "  refuses writes meanwhile, and reads while the index is replaced";
-        yield return $"  first   stop the shippers of {index.Name}: Beats and Logstash drop a line that is refused";
+        yield return "  refuses writes during the repair, and also reads while the index is replaced";
+        yield return $"  first   stop the shippers of {index.Name}: Beats and Logstash drop rejected events";
     }
 }

@@ -4,14 +4,12 @@ using Quorum.Snapshots.Choice;
 
 namespace Quorum.Snapshots.Repair;
 
-/// <summary>
-/// Decides for each damaged index by itself, so that one which cannot be mended keeps no other from it.
-/// </summary>
+/// <summary>Plans each damaged index separately, so that an index that cannot be repaired does not block the others.</summary>
 /// <param name="snapshots">All snapshots of the cluster's own repository.</param>
-/// <param name="named">The name of the snapshot that was asked for, or its beginning. Null means the newest.</param>
+/// <param name="named">The name or name prefix of the requested snapshot. Null selects the newest.</param>
 internal sealed class MendPlanner(MendSite site, MendRecord record, SnapshotCatalogue snapshots, string? named)
 {
-    /// <summary>With one of these, an index cannot be read or cannot be closed.</summary>
+    /// <summary>The blocks that prevent reading or closing an index.</summary>
     private static readonly string[] Blocks = ["index.blocks.read_only", "index.blocks.read", "index.blocks.metadata"];
 
     private readonly OtherWays _ways = new(site);
@@ -54,7 +52,7 @@ internal sealed class MendPlanner(MendSite site, MendRecord record, SnapshotCata
         return open.HasReplaced(today);
     }
 
-    /// <returns>Null when the index was added to the plan, or needs no mending.</returns>
+    /// <returns>The reason for skipping the index, or null if the index was added to the plan or needs no repair.</returns>
     private async Task<LeftIndex?> TryPlanAsync(string name, CancellationToken cancellation)
     {
         if (!site.Seen.Indices.TryGetValue(name, out var settings)) return null;
@@ -67,7 +65,7 @@ internal sealed class MendPlanner(MendSite site, MendRecord record, SnapshotCata
         var hope = lost.Hope();
         if (hope is not null) return new(name, hope);
 
-        // A snapshot that is younger than an unfinished refill has only the half-filled shard.
+        // Reuse the snapshot of an unfinished refill, because newer snapshots contain only the partly refilled shard.
         var wanted = emptied.Length > 0 ? named ?? open!.Snapshot : named;
         var snapshot = await NewestAsync(settings, wanted, cancellation);
         var isChosenOverCopy = named is not null && snapshot is not null;
@@ -86,7 +84,10 @@ internal sealed class MendPlanner(MendSite site, MendRecord record, SnapshotCata
         return obstacle;
     }
 
-    /// <summary>An older snapshot with an index of this name has an earlier index, which was deleted since.</summary>
+    /// <summary>
+    /// Returns the newest snapshot with all shards of the index. Snapshots from before the index was created are ignored, because they
+    /// contain a deleted index of the same name.
+    /// </summary>
     private async Task<SnapshotContent?> NewestAsync(
         IndexSettings index, string? wanted, CancellationToken cancellation)
     {
@@ -133,14 +134,17 @@ internal sealed class MendPlanner(MendSite site, MendRecord record, SnapshotCata
         if (lack is null) return null;
 
         return new(index.Name, new(
-            $"the copies of {index.Name} do not fit: {lack}",
-            $"add larger volumes, or delete what you can spare: {Advice.Docs("disk-full")}"));
+            $"there is not enough disk space for the temporary copies of {index.Name}: {lack}",
+            $"add larger volumes, or delete data that you do not need: {Advice.Docs("disk-full")}"));
     }
 
-    /// <summary>Beside surviving shards there are two copies, and else one. Neither has replicas.</summary>
+    /// <summary>
+    /// Returns why the temporary copies do not fit, or null. A repair needs two copies if some shards survived, and otherwise one. The
+    /// copies have no replicas.
+    /// </summary>
     private string? LackOfRoom(DamagedIndex index, IndexSettings settings)
     {
-        // The copies of an interrupted run are deleted first, so their room comes back.
+        // The copies from an interrupted run are deleted first, which frees the space for the new copies.
         if (site.Seen.Names.Contains(Scratch.SavedCopyOf(index.Name))) return null;
 
         var all = settings.All.ToDictionary();

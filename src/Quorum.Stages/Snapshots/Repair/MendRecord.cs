@@ -5,9 +5,7 @@ using Quorum.Snapshots.Restore;
 
 namespace Quorum.Snapshots.Repair;
 
-/// <summary>
-/// Lists the indices whose mending is unfinished. It has a parameter of its own, so no other restore overwrites it.
-/// </summary>
+/// <summary>Lists the indices whose repair is unfinished. It has its own SSM parameter, so no other restore overwrites it.</summary>
 /// <param name="Cluster">The UUID of the cluster that has these indices.</param>
 internal sealed record MendRecord(string Cluster, IReadOnlyList<OpenMend> Open)
 {
@@ -17,7 +15,7 @@ internal sealed record MendRecord(string Cluster, IReadOnlyList<OpenMend> Open)
         RespectRequiredConstructorParameters = true,
     };
 
-    /// <summary>Returns an empty record for a text that is none, or that belongs to another cluster.</summary>
+    /// <summary>Parses a record. Returns an empty record if the text is invalid or belongs to another cluster.</summary>
     public static MendRecord Parse(string? text, string cluster)
     {
         var record = RecordStore.Parse<MendRecord>(text, Strict);
@@ -34,21 +32,21 @@ internal sealed record MendRecord(string Cluster, IReadOnlyList<OpenMend> Open)
     public override string ToString() => Open.Count == 0 ? RestoreRecord.None : JsonSerializer.Serialize(this);
 }
 
-/// <summary>Holds what a run that continues a mending cannot read back from the cluster.</summary>
+/// <summary>The state that is needed to resume a repair and cannot be read from the cluster.</summary>
 /// <param name="Snapshot">The snapshot that has the lost shards.</param>
-/// <param name="Lost">The shards that get its documents.</param>
+/// <param name="Lost">The shards to refill from the snapshot.</param>
 internal sealed record OpenMend(string Index, string Snapshot, int[] Lost)
 {
     /// <inheritdoc cref="DamagedIndex.Emptied"/>
     public int[] Emptied { get; init; } = [];
 
-    /// <summary>Null until this release has touched the index.</summary>
+    /// <summary>The index's original state. Null until this release of Quorum starts to change the index.</summary>
     public IndexBefore? Before { get; init; }
 
-    /// <summary>Null until the index's replacement is proved.</summary>
+    /// <summary>The replacement for the index, or null until the replacement is verified.</summary>
     public Replacement? Replacement { get; init; }
 
-    /// <summary>The index was replaced and compared. Only tidying up is left.</summary>
+    /// <summary>True once the index has been replaced and compared, so that only the cleanup is left.</summary>
     public bool IsProved { get; init; }
 
     /// <summary>Returns true once Elasticsearch has accepted the restore onto the index.</summary>
@@ -58,10 +56,10 @@ internal sealed record OpenMend(string Index, string Snapshot, int[] Lost)
     public override string ToString() => DamagedIndex.Label(Index, Lost);
 }
 
-/// <summary>How an index was before its mending began.</summary>
+/// <summary>The state of an index before its repair began.</summary>
 internal sealed record IndexBefore(string? Uuid, string? History, bool WasClosed, bool RefusedWrites);
 
-/// <summary>What is restored onto a damaged index.</summary>
-/// <param name="Name">Its name in <paramref name="Snapshot"/>.</param>
-/// <param name="Copy">The proved index in the cluster that has the same content.</param>
+/// <summary>The snapshot index that is restored over a damaged index.</summary>
+/// <param name="Name">The index's name in <paramref name="Snapshot"/>.</param>
+/// <param name="Copy">The verified index in the cluster that has the same content.</param>
 internal sealed record Replacement(string Snapshot, string Name, string Copy);

@@ -4,21 +4,24 @@ using Quorum.Clients.Elasticsearch;
 
 namespace Quorum.Snapshots.Repair;
 
-/// <summary>Decides the settings of the scratch copies, and gives the mended index today's settings.</summary>
+/// <summary>Chooses the settings of the temporary copies, and preserves the current settings of the repaired index.</summary>
 /// <param name="today">The damaged index.</param>
-/// <param name="deadFilters">Its allocation filters that match no node. With them, no restore would start.</param>
+/// <param name="deadFilters">The index's allocation filters that match no node and would prevent any restore.</param>
 internal sealed class MendSettings(IndexDefinition today, IReadOnlyList<string> deadFilters)
 {
     private const string Replicas = "index.number_of_replicas", AutoExpand = "index.auto_expand_replicas";
 
-    /// <summary>Elasticsearch keeps these for itself.</summary>
+    /// <summary>The settings that Elasticsearch manages internally.</summary>
     private static readonly string[] Internal =
     [
         "index.uuid", "index.history.uuid", "index.provided_name", "index.creation_date", "index.version.*",
         "index.verified_*", "index.routing.allocation.initial_recovery.*",
     ];
 
-    /// <summary>No restore takes these from a snapshot. A copy must take documents unchanged, and must stay.</summary>
+    /// <summary>
+    /// The settings that are never taken from a snapshot. A temporary copy must accept documents unchanged, and no lifecycle policy may
+    /// delete it.
+    /// </summary>
     private static readonly string[] NeverRestored =
     [
         "index.blocks.*", "index.verified_*", "index.lifecycle.*", "index.default_pipeline", "index.final_pipeline",
@@ -26,7 +29,8 @@ internal sealed class MendSettings(IndexDefinition today, IReadOnlyList<string> 
     ];
 
     /// <summary>
-    /// A copy has these as the index has them today, so that it finds the same nodes and takes its mappings.
+    /// The settings that a temporary copy takes from the live index, so that the copy is allocated to the same nodes and accepts the same
+    /// mappings.
     /// </summary>
     private static readonly string[] Shared =
     [
@@ -43,17 +47,17 @@ internal sealed class MendSettings(IndexDefinition today, IReadOnlyList<string> 
         return new(name, copy, settings, NeverRestored);
     }
 
-    /// <param name="copy">A copy that was restored from the same snapshot. It shows what settings that holds.</param>
+    /// <param name="copy">A copy restored from the same snapshot, which shows the settings in that snapshot.</param>
     public IndexOrder InPlace(string name, string index, IndexDefinition copy)
     {
-        // Equal settings are not sent, because a restore refuses some of them even with the value that they have.
+        // Unchanged settings are not sent, because a restore rejects some settings even if their value stays the same.
         var settings = TodaysWhere(setting => IsSetForCopies(setting) || today[setting] != copy[setting]);
         var removedSince = copy.Settings
             .Select(setting => setting.Key)
             .Where(setting => today[setting] is null && !IsAmong(Internal, setting))
             .ToList();
 
-        // A restore cannot leave this one out.
+        // A restore cannot ignore auto_expand_replicas, so set it to false instead.
         if (removedSince.Remove(AutoExpand)) settings[AutoExpand] = "false";
         return new(name, index, settings, [.. NeverRestored, .. removedSince]);
     }

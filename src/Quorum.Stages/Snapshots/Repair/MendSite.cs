@@ -4,9 +4,9 @@ using Quorum.Rollout;
 
 namespace Quorum.Snapshots.Repair;
 
-/// <summary>The cluster in which indices are mended, and the way to it.</summary>
+/// <summary>The cluster in which indices are repaired, and the connection to it.</summary>
 /// <param name="Client">The superuser's client.</param>
-/// <param name="Seen">What the cluster had when the plan was made.</param>
+/// <param name="Seen">The cluster's state at planning time.</param>
 /// <param name="Slots">The names of all slots.</param>
 internal sealed record MendSite(
     ElasticsearchClient Client, RestoreSite Seen, string ClusterName, IReadOnlyList<string> Slots, IClock Clock)
@@ -17,12 +17,12 @@ internal sealed record MendSite(
 
     public IProgress<StageProgress> Progress { get; init; } = new SynchronousProgress<StageProgress>(_ => { });
 
-    /// <summary>Requests go by RunCommand, whose history no document may enter.</summary>
+    /// <summary>True if requests are sent through RunCommand. They must then contain no documents, because AWS keeps a history.</summary>
     public bool ByCommands { get; init; }
 
     public bool ByTunnel { get; init; }
 
-    /// <summary>Such nodes keep a vector apart from its document, and a search has to ask for it.</summary>
+    /// <summary>True if the nodes store vectors outside <c>_source</c>, so that a search must request them explicitly.</summary>
     public bool HidesVectors => Seen.Oldest >= FirstToHideVectors;
 
     /// <exception cref="StageException">A shard cannot be restored.</exception>
@@ -34,8 +34,8 @@ internal sealed record MendSite(
         }
         catch (StageException stuck)
         {
-            // The watch advises deleting what is left of the index, which would lose its aliases here.
-            throw new StageException(stuck.Message, $"delete nothing; remove the cause, then {Advice.Again}", stuck);
+            // Replace the default advice to delete the partly restored index, because that would lose the index's aliases.
+            throw new StageException(stuck.Message, $"delete nothing; fix the cause, then {Advice.Again}", stuck);
         }
     }
 

@@ -6,8 +6,8 @@ using Quorum.Snapshots.Restore;
 namespace Quorum.Snapshots.Repair;
 
 /// <summary>
-/// Keeps the <see cref="MendRecord"/> in SSM. Earlier releases noted an unfinished refill in the
-/// <see cref="RestoreRecord"/>; that counts as an open mending too.
+/// Stores the <see cref="MendRecord"/> in SSM. Earlier releases recorded unfinished refills in the <see cref="RestoreRecord"/>, and these
+/// are read as unfinished repairs too.
 /// </summary>
 internal sealed class MendStore(IAmazonSimpleSystemsManagement ssm, string parameterPath, string clusterUuid)
 {
@@ -16,7 +16,7 @@ internal sealed class MendStore(IAmazonSimpleSystemsManagement ssm, string param
 
     public MendRecord Record { get; private set; } = new(clusterUuid, []);
 
-    /// <param name="hasIndex">Says whether the cluster has an index of that name.</param>
+    /// <param name="hasIndex">Returns true if the cluster has an index with the specified name.</param>
     public async Task<MendRecord> ReadAsync(Func<string, bool> hasIndex, CancellationToken cancellation)
     {
         Record = MendRecord.Parse(await _records.ReadAsync(RecordName.Mend, cancellation), clusterUuid);
@@ -28,7 +28,7 @@ internal sealed class MendStore(IAmazonSimpleSystemsManagement ssm, string param
         _hasRefills = true;
         foreach (var (index, shards) in restore.Refilling)
         {
-            // Those releases deleted the copy when the refill was done, and cleared their record only later.
+            // Earlier releases deleted the temporary copy before they cleared the record. A missing copy means the refill is done.
             var isUnfinished = hasIndex(Scratch.SavedCopyOf(index));
             if (isUnfinished && Record.Of(index) is null)
                 Record = Record.With(new(index, restore.Snapshot, shards) { Emptied = shards });
@@ -37,7 +37,7 @@ internal sealed class MendStore(IAmazonSimpleSystemsManagement ssm, string param
         return Record;
     }
 
-    /// <returns>True when the restore's record has refills, which it needs no longer.</returns>
+    /// <returns>True if refills were copied from the restore record, which then no longer needs them.</returns>
     public async Task<bool> AdoptRefillsAsync(CancellationToken cancellation)
     {
         if (_hasRefills) await WriteAsync(Record, cancellation);

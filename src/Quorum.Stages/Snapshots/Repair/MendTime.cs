@@ -3,15 +3,19 @@ using Quorum.Foundation;
 
 namespace Quorum.Snapshots.Repair;
 
-/// <summary>Estimates how long a mend takes, from the size of the index in its snapshot.</summary>
-/// <param name="Blocked">The part of the mend in which the index refuses writes.</param>
-/// <param name="Restore">What a plain restore of the whole index takes.</param>
-/// <param name="WayRate">The bytes that the way to this machine is taken to carry in a second. It is 0 when no document passes.</param>
+/// <summary>Estimates how long a repair takes, from the size of the index in its snapshot.</summary>
+/// <param name="Blocked">How long the index refuses writes.</param>
+/// <param name="Restore">How long a plain restore of the entire index takes.</param>
+/// <param name="WayRate">The assumed speed of the connection to this machine in bytes per second, or 0 if no documents are
+/// transferred.</param>
 internal sealed record MendTime(TimeSpan Mend, TimeSpan Blocked, TimeSpan Restore, long WayRate)
 {
     private const long TunnelRate = 1 << 20, DirectRate = 10 << 20;
 
-    /// <summary>A lost shard's documents are read, written, and read back. Compressed, they are about as large as the shard.</summary>
+    /// <summary>
+    /// A lost shard's documents are transferred three times: read, written and read back. Each compressed transfer is about the size of the
+    /// shard.
+    /// </summary>
     private const int Trips = 3;
 
     public static MendTime Of(DamagedIndex index, MendSite site)
@@ -21,10 +25,10 @@ internal sealed record MendTime(TimeSpan Mend, TimeSpan Blocked, TimeSpan Restor
         var rate = nodes.Count == 0 ? CopyRate.Default : nodes.Min();
         var restore = TimeSpan.FromSeconds(shard * Math.Ceiling((double)index.Shards / Math.Max(1, nodes.Count)) / rate);
 
-        // The index is restored beside itself, and then onto itself.
+        // The index is restored twice: first as a temporary copy, and then in place.
         if (index.IsAllLost) return new(2 * restore, restore, restore, WayRate: 0);
 
-        // Between these two, the surviving shards are restored too, and the filled copy is saved.
+        // If some shards survived, there are two more steps: restoring those shards, and taking a snapshot of the refilled copy.
         var way = site.ByTunnel ? TunnelRate : DirectRate;
         var blocked = (3 * restore) + TimeSpan.FromSeconds(Trips * shard * index.Lost.Length / way);
         return new(restore + blocked, blocked, restore, way);
@@ -32,7 +36,7 @@ internal sealed record MendTime(TimeSpan Mend, TimeSpan Blocked, TimeSpan Restor
 
     public IEnumerable<string> Lines()
     {
-        var way = WayRate == 0 ? "" : $", if the way to this machine carries {Words.Size(WayRate)}/s";
+        var way = WayRate == 0 ? "" : $", assuming a connection of {Words.Size(WayRate)}/s to this machine";
         yield return $"  takes   {About(Mend)}, and refuses writes for {About(Blocked)}{way}";
         yield return $"          a plain restore with --restore-prefix takes {About(Restore)}, and has only the snapshot's documents";
     }

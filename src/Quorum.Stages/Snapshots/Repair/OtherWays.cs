@@ -5,22 +5,20 @@ using Quorum.Rollout;
 
 namespace Quorum.Snapshots.Repair;
 
-/// <summary>An index that this run does not mend.</summary>
-/// <param name="IsForGood">No later run can mend it either.</param>
+/// <summary>An index that this run does not repair.</summary>
+/// <param name="IsForGood">True if no later run can repair the index either.</param>
 internal sealed record LeftIndex(string Name, Problem Problem, bool IsForGood = false)
 {
-    /// <summary>Its scratch copy has documents that nothing else has.</summary>
+    /// <summary>True if the index's temporary copy must be kept, because it has documents that exist nowhere else.</summary>
     public bool KeepsCopy { get; init; }
 }
 
-/// <summary>
-/// Words the next steps for an index that cannot be mended, each with what it loses. The safest is first.
-/// </summary>
+/// <summary>Builds the advice for an index that cannot be repaired. Each option states what it loses, and the safest is first.</summary>
 internal sealed class OtherWays(MendSite site)
 {
     public const string LookFirst =
-        "First look for a volume that is only detached, and attach it again. "
-        + "If it comes back later, Elasticsearch deletes its newer copy.";
+        "First check whether the lost data is on a detached volume, and if so, attach the volume again. "
+        + "If the volume returns after the repair, Elasticsearch deletes the newer shard copy on it.";
 
     /// <summary>Without the filter, versions before 9 print the whole cluster state. The quotes are for the shell.</summary>
     private const string ReroutePath = "'/_cluster/reroute?filter_path=acknowledged'";
@@ -34,49 +32,49 @@ internal sealed class OtherWays(MendSite site)
         var start = Reroute(copies.Select(copy => Allocation("stale", lost.Index, copy.Shard, copy.OutdatedOn!)));
 
         var what = $"{shards} has only an outdated copy, on {nodes}";
-        Remedy ways = $"start that copy, which loses the writes that it missed: {start}";
+        Remedy ways = $"promote the outdated copy to primary, which loses the writes that it missed: {start}";
         if (snapshot is null) return new(lost.Index, new(what, ways));
 
         var taken = Durations.Day(snapshot.Started);
         var restore = RestoreOf(lost.Index, snapshot);
-        Remedy instead = $"or, if it was out of the cluster before {taken}, take the snapshot and lose it: {restore}";
+        Remedy instead = $"or, if that copy left the cluster before {taken}, discard it and restore the snapshot: {restore}";
         return new(lost.Index, new($"{what}, which may be newer than the snapshot", ways.Then(instead)));
     }
 
-    /// <param name="named">The snapshot that was asked for, or null.</param>
+    /// <param name="named">The requested snapshot, or null.</param>
     public LeftIndex Unsaved(LostShards lost, string? named)
     {
         if (named is not null)
         {
             var newest = Advice.To("RestoreData").With("--restore-indices", lost.Index);
-            var lacking = $"no snapshot named {named} has all shards of today's {lost.Index}";
-            return new(lost.Index, new(lacking, $"look in all snapshots: {newest}"));
+            var lacking = $"no snapshot named {named} has all shards of the current index {lost.Index}";
+            return new(lost.Index, new(lacking, $"search all snapshots: {newest}"));
         }
 
         var giveUp = GiveUp(lost.Index, lost.Numbers);
-        Remedy way = $"start {lost} empty, which loses its documents for good and keeps the other shards: {giveUp}";
-        return new(lost.Index, new($"no snapshot has all shards of today's {lost.Index}", way));
+        Remedy way = $"start {lost} empty, which permanently loses its documents but keeps the other shards: {giveUp}";
+        return new(lost.Index, new($"no snapshot has all shards of the current index {lost.Index}", way));
     }
 
     public static LeftIndex SnapshotGone(OpenMend refill)
     {
-        var what = $"{refill} is half refilled, and its snapshot {refill.Snapshot} is gone";
+        var what = $"{refill} is only partly repaired, and its snapshot {refill.Snapshot} is gone";
         var copy = Scratch.SavedCopyOf(refill.Index);
-        Remedy way = $"take what it lacks from the index {copy}, and delete that afterwards: {Advice.Docs("restore")}";
+        Remedy way = $"copy the missing documents from the index {copy}, and delete that index afterwards: {Advice.Docs("restore")}";
         return new(refill.Index, new(what, way), IsForGood: true) { KeepsCopy = true };
     }
 
-    /// <summary>For an index whose lost shards cannot be filled faithfully beside its other shards.</summary>
+    /// <summary>Returns the advice for a partly lost index whose documents cannot be copied exactly.</summary>
     public async Task<LeftIndex> UnfaithfulAsync(DamagedIndex index, string why, CancellationToken cancellation)
     {
         var beside = await BesideAsync(index, cancellation);
-        return new(index.Name, new($"{index} cannot be refilled: {why}", beside), IsForGood: true);
+        return new(index.Name, new($"{index} cannot be repaired in place: {why}", beside), IsForGood: true);
     }
 
     public async Task<LeftIndex> WithoutTunnelAsync(DamagedIndex index, CancellationToken cancellation)
     {
         var beside = await BesideAsync(index, cancellation);
-        var what = $"a refill of {index} copies documents through this machine, "
+        var what = $"repairing {index} needs a Session Manager tunnel, because the repair copies documents through this machine "
             + "and RunCommand would keep them in its history";
         return new(index.Name, new(what, $"install session-manager-plugin, then {Advice.Again}\nor {beside}"));
     }
@@ -84,17 +82,17 @@ internal sealed class OtherWays(MendSite site)
     public LeftIndex Blocked(string index, string setting)
     {
         var lift = Write("PUT", $"/{index}/_settings", new() { [setting] = null });
-        Remedy way = $"lift it until the index is mended: {lift}, then {Advice.Again}";
-        return new(index, new($"{index} has the setting {setting}, so it cannot be mended", way));
+        Remedy way = $"lift the block until the index is repaired: {lift}, then {Advice.Again}";
+        return new(index, new($"{index} has the setting {setting}, so it cannot be repaired", way));
     }
 
-    /// <summary>A stream whose write index is blocked is mended without a rollover.</summary>
+    /// <summary>Returns the advice for a failed rollover. If the user blocks the write index, the repair skips the rollover.</summary>
     public Remedy WithoutRollover(string index, string stream)
     {
         var block = Write("PUT", $"/{index}/_settings", new() { ["index.blocks.write"] = true });
         var lift = Write("PUT", $"/{index}/_settings", new() { ["index.blocks.write"] = null });
-        Remedy byHand = $"remove the cause, or stop the shippers of {stream} and block it: {block}, then {Advice.Again}";
-        return $"{byHand}\nlift that block before they start again: {lift}";
+        Remedy byHand = $"fix the cause, or stop the shippers of {stream} and block writes to the index: {block}, then {Advice.Again}";
+        return $"{byHand}\nlift the block before you restart the shippers: {lift}";
     }
 
     private async Task<Remedy> BesideAsync(DamagedIndex index, CancellationToken cancellation)
@@ -102,17 +100,17 @@ internal sealed class OtherWays(MendSite site)
         var beside = await CopyBeside.FindAsync(site, index, cancellation);
         var copy = beside.Prefix + index.Name;
         var restore = RestoreOf(index.Name, index.Snapshot).With("--restore-prefix", beside.Prefix);
-        if (index.Missing.Length == 0 && beside.IsMade) return $"take what it lacks from {copy}: {Advice.Docs("restore")}";
+        if (index.Missing.Length == 0 && beside.IsMade) return $"copy the missing documents from {copy}: {Advice.Docs("restore")}";
         if (index.Missing.Length == 0)
-            return $"restore the snapshot beside it, and take from there what it lacks: {restore}";
+            return $"restore the index under another name, and copy the missing documents from there: {restore}";
 
         var giveUp = GiveUp(index.Name, index.Missing);
         var holders = Words.List(index.OutdatedOn);
         var deleted = index.OutdatedOn is [] ? "" : $", which deletes the outdated copy on {holders}";
         if (beside.IsMade) return $"{copy} has the snapshot's documents already, so start {index} empty{deleted}: {giveUp}";
 
-        Remedy both = $"restore the snapshot beside it, and start {index} empty{deleted}";
-        return $"{both}; its documents are then only in {copy}: {restore}, then {giveUp}";
+        Remedy both = $"restore the index under another name, and start {index} empty{deleted}";
+        return $"{both}; the lost shards' documents are then only in {copy}: {restore}, then {giveUp}";
     }
 
     private static Advice RestoreOf(string index, SnapshotContent snapshot) =>

@@ -7,16 +7,16 @@ using Quorum.Foundation;
 namespace Quorum.Snapshots.Repair;
 
 /// <summary>
-/// Builds and proves what replaces a damaged index, and changes nothing in that index. Surviving shards move only by
-/// snapshot, so they stay the same files. Only the documents of lost shards pass through this machine.
+/// Builds and verifies the replacement for a damaged index, without changing that index. Surviving shards are copied by snapshot, so their
+/// files stay identical. Only the documents of lost shards pass through this machine.
 /// </summary>
 internal sealed class ProvedCopy(MendSite site, DamagedIndex index, IndexDefinition today, MendSettings settings)
 {
     private readonly Scratch _scratch = new(site, index.Name);
     private readonly ShardContent _content = new(site);
 
-    /// <summary>Restores the snapshot beside the index. Writes need not be held for this.</summary>
-    /// <exception cref="StageException">The copy differs from the checksum that the snapshot has noted.</exception>
+    /// <summary>Restores the index from its snapshot under a temporary name. Writes need not be blocked for this step.</summary>
+    /// <exception cref="StageException">The copy does not match the checksum recorded in the snapshot.</exception>
     public async Task RestoreSavedAsync(CancellationToken cancellation)
     {
         var order = settings.ForCopy(index.Name, _scratch.SavedCopy);
@@ -29,14 +29,12 @@ internal sealed class ProvedCopy(MendSite site, DamagedIndex index, IndexDefinit
         if (SnapshotChecksums.Text(digest) == noted) return;
 
         throw new StageException(
-            $"Its copy differs from the checksum in {index.Snapshot.Snapshot}.",
+            $"The restored copy of {index.Name} does not match the checksum in snapshot {index.Snapshot.Snapshot}.",
             $"choose another snapshot with --restore-snapshot: {Advice.Docs("restore")}");
     }
 
-    /// <summary>
-    /// Makes the replacement. Writes to the index must be held, and its readable shards must be open.
-    /// </summary>
-    /// <exception cref="UnfaithfulCopyException">The documents did not arrive as they were.</exception>
+    /// <summary>Builds the replacement. Writes to the index must be blocked, and its readable shards must be open.</summary>
+    /// <exception cref="UnfaithfulCopyException">The copied documents differ from the originals.</exception>
     public async Task<Replacement> CompleteAsync(CancellationToken cancellation)
     {
         if (index.IsAllLost) return await WithTodaysMappingsAsync(cancellation);
@@ -49,11 +47,12 @@ internal sealed class ProvedCopy(MendSite site, DamagedIndex index, IndexDefinit
         foreach (var shard in index.Lost) await RefillAsync(shard, cancellation);
         var replacement = await SaveAsync(whole, cancellation);
 
-        // This comes last, so that it also finds a write that was under way when the block was set.
+        // Compare last, to also detect a write that was still in flight when the block was set.
         if (await _content.AreSameAsync(index.Name, whole, index.Surviving, cancellation)) return replacement;
 
         throw new StageException(
-            "Its other shards changed while they were copied.", $"stop its writers, then {Advice.Again}");
+            $"The surviving shards of {index.Name} changed while they were copied.",
+            $"stop the clients that write to the index, then {Advice.Again}");
     }
 
     private async Task<Replacement> WithTodaysMappingsAsync(CancellationToken cancellation)
@@ -62,7 +61,7 @@ internal sealed class ProvedCopy(MendSite site, DamagedIndex index, IndexDefinit
         var saved = await site.Client.DefinitionOfAsync(copy, cancellation);
         if (JsonNode.DeepEquals(saved.Mappings, today.Mappings)) return new(index.Snapshot.Snapshot, index.Name, copy);
 
-        // A restore brings its snapshot's mappings, so today's have to be in a snapshot first.
+        // A restore always uses the snapshot's mappings, so the current mappings must first be saved in a new snapshot.
         await site.Client.PutMappingsAsync(copy, today.Mappings, cancellation);
         return await SaveAsync(copy, cancellation);
     }
@@ -78,7 +77,7 @@ internal sealed class ProvedCopy(MendSite site, DamagedIndex index, IndexDefinit
         var whole = _scratch.WholeCopy;
         var allowsRounding = site.HidesVectors && Faithfulness.HasDenseVectors(today);
 
-        // A shard that an earlier release has emptied has documents. Those may be newer than the snapshot's, and stay.
+        // Clients may have written to a shard since an earlier release emptied it. Keep those documents, which may be newer.
         var present = new HashSet<string>();
         var expected = await SumAsync(whole, "reading", NotePresent);
         expected.Add(await SumAsync(_scratch.SavedCopy, "refilling", CopyLackingAsync));
@@ -87,7 +86,7 @@ internal sealed class ProvedCopy(MendSite site, DamagedIndex index, IndexDefinit
         var found = await SumAsync(whole, "comparing", Task.FromResult);
         if (!found.Matches(expected))
             throw new UnfaithfulCopyException(
-                $"the {expected.Count} documents of shard {shard} were read back as {found.Count}, and not the same");
+                $"the documents of shard {shard} differed after copying ({expected.Count} expected, {found.Count} read back)");
 
         Task<ContentSum> SumAsync(string of, string activity, Func<FoundDocument[], Task<FoundDocument[]>> take) =>
             _content.SumAsync(of, [shard], activity, allowsRounding, take, cancellation);
@@ -115,7 +114,7 @@ internal sealed class ProvedCopy(MendSite site, DamagedIndex index, IndexDefinit
         catch (ElasticsearchException e)
             when (e.Status is HttpStatusCode.BadRequest or HttpStatusCode.RequestEntityTooLarge)
         {
-            throw new UnfaithfulCopyException($"today's index refuses documents of the snapshot ({e.Type})");
+            throw new UnfaithfulCopyException($"the current index refuses documents of the snapshot ({e.Type})");
         }
     }
 }

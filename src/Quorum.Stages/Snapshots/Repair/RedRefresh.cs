@@ -3,8 +3,8 @@ using Quorum.Foundation;
 namespace Quorum.Snapshots.Repair;
 
 /// <summary>
-/// Refreshes an index that lacks shards. Elasticsearch refreshes the other shards at once, but waits a minute for the
-/// missing ones before it answers. Writes are held meanwhile, so the shards' own counters are asked instead.
+/// Refreshes an index that lacks shards. Elasticsearch refreshes the available shards at once, but waits a minute for the missing shards
+/// before it responds. Writes are blocked during that time, so this class polls the refresh counters instead.
 /// </summary>
 internal sealed class RedRefresh(MendSite site, string index)
 {
@@ -32,7 +32,10 @@ internal sealed class RedRefresh(MendSite site, string index)
         }
     }
 
-    /// <summary>A copy that has moved, or that gives no count, proves nothing.</summary>
+    /// <summary>
+    /// Returns true if every shard copy's refresh counter has increased. A copy that has moved or reports no counter counts as not
+    /// refreshed.
+    /// </summary>
     private static bool AreAllRefreshed(Dictionary<string, long?> before, Dictionary<string, long?> now) =>
         now.Count > 0 && now.All(copy => copy.Value > before.GetValueOrDefault(copy.Key));
 }

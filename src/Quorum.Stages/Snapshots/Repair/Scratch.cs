@@ -7,23 +7,23 @@ using Quorum.Foundation;
 namespace Quorum.Snapshots.Repair;
 
 /// <summary>
-/// The indices and snapshots that the mending of one index makes. Their names follow from the index's, so a later run
-/// finds them, and the mending of another index leaves them alone.
+/// The temporary indices and snapshots for the repair of one index. Their names are derived from the index's name, so a later run can find
+/// them and repairs of different indices do not collide.
 /// </summary>
 internal sealed class Scratch(MendSite site, string index)
 {
     public const string Prefix = "quorum-refill-";
 
-    /// <summary>The index as the snapshot has it.</summary>
+    /// <summary>The name of the copy that is restored from the snapshot.</summary>
     public string SavedCopy => SavedCopyOf(index);
 
-    /// <summary>The index as it is today, with the lost shards filled.</summary>
+    /// <summary>The name of the copy that combines the surviving shards with the refilled shards.</summary>
     public string WholeCopy => $"{Prefix}{Mark}-whole";
 
-    /// <summary>Holds the shards that have survived.</summary>
+    /// <summary>The name of the snapshot of the surviving shards.</summary>
     public string SurvivorsSnapshot => $"{Prefix}{Mark}-survivors";
 
-    /// <summary>Holds the copy that replaces the index.</summary>
+    /// <summary>The name of the snapshot of the verified copy that replaces the index.</summary>
     public string ProvedSnapshot => $"{Prefix}{Mark}-proved";
 
     private string Mark => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(index)))[..12];
@@ -38,7 +38,7 @@ internal sealed class Scratch(MendSite site, string index)
     }
 
     /// <param name="missing">How many of the index's shards have no primary.</param>
-    /// <exception cref="StageException">The snapshot lacks other shards too.</exception>
+    /// <exception cref="StageException">The snapshot failed, or lacks an unexpected number of shards.</exception>
     public async Task SnapshotAsync(string snapshot, string of, int missing, CancellationToken cancellation)
     {
         try
@@ -54,13 +54,14 @@ internal sealed class Scratch(MendSite site, string index)
         if (taken is { State: "SUCCESS" or "PARTIAL" } && taken.FailedShards == missing) return;
 
         throw new StageException(
-            $"The snapshot of {of} lacks other shards than were planned.",
-            $"{Advice.Status} shows the cluster as it is now");
+            $"The temporary snapshot of {of} does not contain the shards that the repair expected.",
+            $"check the cluster's current state with {Advice.Status}");
     }
 
     public async Task DeleteAsync(CancellationToken cancellation)
     {
-        // Deleting a snapshot also ends it, but none can be deleted while an index is restored from it.
+        // Delete running snapshots first, which aborts them. Delete finished snapshots last, because a snapshot cannot be deleted while an
+        // index is being restored from it.
         string[] snapshots = [ProvedSnapshot, SurvivorsSnapshot];
         string[] copies = [WholeCopy, SavedCopy];
         var listed = site.Client.SnapshotHeadsAsync(MendSite.Repository, string.Join(',', snapshots), cancellation);

@@ -8,13 +8,13 @@ namespace Quorum.Snapshots.Repair;
 internal sealed class ShardContent(MendSite site)
 {
     /// <summary>
-    /// Shards that a snapshot has moved are only counted above this size. Elasticsearch has checked each of their
-    /// files, and writes are held while they are read.
+    /// Above this number of documents, shards copied by snapshot are compared only by count. Elasticsearch has already verified their
+    /// files, and reading every document would prolong the write block.
     /// </summary>
     private const long MostCompared = 1_000_000;
 
-    /// <summary>Hands each page to <paramref name="take"/>, which may get a document twice.</summary>
-    /// <param name="take">Returns the documents that count for the sum.</param>
+    /// <summary>Computes a checksum of the shards. Passes each page to <paramref name="take"/>, which may see a document twice.</summary>
+    /// <param name="take">Returns the documents to include in the checksum.</param>
     public Task<ContentSum> SumAsync(
         string index,
         int[] shards,
@@ -28,8 +28,8 @@ internal sealed class ShardContent(MendSite site)
     }
 
     /// <summary>
-    /// Compares shards of which Elasticsearch has made one from the other's files. It has checked those, so only a write can have made
-    /// a difference, and each write shows in an id or a version.
+    /// Compares shards with their snapshot copies by document id and version. This is enough because Elasticsearch has verified the copied
+    /// files. Only a write can cause a difference, and every write changes an id or a version.
     /// </summary>
     public async Task<bool> AreSameAsync(string index, string other, int[] shards, CancellationToken cancellation)
     {
@@ -79,7 +79,7 @@ internal sealed class ShardContent(MendSite site)
         }
     }
 
-    /// <summary>Without a tunnel only whole indices are replaced, so all shards are meant.</summary>
+    /// <summary>Compares two entire indices on the bastion. Without a tunnel, a repair only ever replaces all shards.</summary>
     private async Task<bool> AreSameOnTheBastionAsync(string index, string other, CancellationToken cancellation)
     {
         var digest = await IndexDigest.ReadUpToAsync(site.Client, index, IndexDigest.MostDocuments, cancellation);

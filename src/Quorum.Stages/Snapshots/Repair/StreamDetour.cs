@@ -6,15 +6,15 @@ using Quorum.Snapshots.Choice;
 namespace Quorum.Snapshots.Repair;
 
 /// <summary>
-/// Leads a data stream's writes past an index that is about to refuse them. A shipper sends a line again after the 503
-/// of a lost shard, but drops it after the 403 of a block or the 400 of a closed index.
+/// Rolls a data stream over before a repair blocks its write index. Shippers retry an event after the 503 from a lost shard, but drop it
+/// after the 403 from a block or the 400 from a closed index.
 /// </summary>
 internal sealed class StreamDetour(MendSite site, DamagedIndex index, string stream, Action<string> warn)
 {
-    /// <summary>A write waits one minute for its shard, unless its client has asked for more.</summary>
+    /// <summary>How long to wait for in-flight writes. A write waits one minute for its shard, unless the client sets more.</summary>
     private static readonly TimeSpan LongestWrite = TimeSpan.FromMinutes(5);
 
-    /// <returns>The data stream whose writes can go past the index; null when there is none.</returns>
+    /// <returns>The index's data stream if its writes can go to another backing index, and otherwise null.</returns>
     public static async Task<string?> FindAsync(ElasticsearchClient client, IndexSettings index, CancellationToken cancellation)
     {
         // A time series sends each document to the index of its timestamp, also after a rollover.
@@ -25,7 +25,7 @@ internal sealed class StreamDetour(MendSite site, DamagedIndex index, string str
         var (stream, backing) = streams.FirstOrDefault(each => each.Value.Contains(index.Name));
         if (stream is null) return null;
 
-        // A rollover would open a stream that somebody has shut.
+        // If somebody has blocked or closed the write index, a rollover would wrongly make the stream writable again.
         var isShut = index.IsOn("index.blocks.write") || index.IsOn("index.verified_before_close");
         return isShut && backing[^1] == index.Name ? null : stream;
     }
@@ -36,13 +36,13 @@ internal sealed class StreamDetour(MendSite site, DamagedIndex index, string str
         if (await SuccessorAsync(cancellation) is null) await RollOverAsync(cancellation);
         if (index.IsAllLost) await NoteRolloverAsync(cancellation);
 
-        // A write that already waits for the lost shard stays with this index, and the block would refuse it.
+        // Writes that are already waiting for the lost shard still target this index. Let them finish before the block rejects them.
         var wait = site.WaitFor($"the last writes to {index.Name}", LongestWrite);
         if (await wait.UntilAsync(async () => !await site.Client.HasWritesUnderWayAsync(index.Name, cancellation), cancellation)) return;
 
         throw new StageException(
-            $"Clients still write to it after {Durations.Text(LongestWrite)}.",
-            $"stop what writes to it by its own name, or with a long timeout, then {Advice.Again}");
+            $"Clients are still writing to {index.Name} after {Durations.Text(LongestWrite)}.",
+            $"stop the clients that write directly to this backing index or use a long timeout, then {Advice.Again}");
     }
 
     private async Task<string?> SuccessorAsync(CancellationToken cancellation)
@@ -61,14 +61,14 @@ internal sealed class StreamDetour(MendSite site, DamagedIndex index, string str
         catch (ElasticsearchException refused) when (!refused.IsTemporary)
         {
             throw new StageException(
-                $"{stream} cannot roll over, so its shippers would drop lines: {refused.Reason}",
+                $"Data stream {stream} cannot roll over, so its shippers would drop events during the repair: {refused.Reason}",
                 new OtherWays(site).WithoutRollover(index.Name, stream));
         }
     }
 
     /// <summary>
-    /// The index comes back from a snapshot that knows of no rollover. A lifecycle policy would then stall, and a
-    /// retention would count from the index's creation. These settings say the same, and the mend keeps them.
+    /// Records the rollover in index settings, which the repair preserves. The snapshot predates the rollover, so without these settings a
+    /// lifecycle policy would stall and retention would count from the index's creation.
     /// </summary>
     private async Task NoteRolloverAsync(CancellationToken cancellation)
     {

@@ -8,19 +8,19 @@ namespace Quorum.Snapshots.Restore;
 internal sealed class IndexRestore(
     ElasticsearchClient client, string repository, RestoreWatch watch, Action<string> warn)
 {
-    /// <summary>An earlier run has corrected the aliases. People may have changed them since.</summary>
+    /// <summary>True if an earlier run has corrected the aliases. They are then left alone, because users may have changed them.</summary>
     public bool HasAliases { get; init; }
 
-    /// <summary>The snapshot is another cluster's, which may have had more nodes.</summary>
+    /// <summary>True to reduce replicas to fit this cluster, because the snapshot is from a cluster that may have had more nodes.</summary>
     public bool FitsReplicas { get; init; }
 
-    /// <summary>Is called once the aliases are corrected, before the wait for the shards.</summary>
+    /// <summary>A callback that runs after the aliases are corrected and before the wait for the shards.</summary>
     public Func<Task> NoteAliasesAsync { get; init; } = () => Task.CompletedTask;
 
     /// <exception cref="StageException">A shard cannot be restored.</exception>
     public async Task RunAsync(RestorePlan plan, CancellationToken cancellation)
     {
-        // An interrupted run may have ended between the start of a restore and the correction of its aliases.
+        // An earlier run may have been interrupted after it started a restore but before it corrected the aliases.
         var begun = plan.Indices.Except(plan.Pending).Select(RestoreSelection.NameOf).Distinct();
         if (!HasAliases) await AliasesOf(plan).SettleAsync([.. begun], cancellation);
 
@@ -42,7 +42,7 @@ internal sealed class IndexRestore(
         }
         catch (StageException)
         {
-            // An index that never started would keep the cluster red, and so keep Deploy from adding nodes.
+            // Delete indices that never started. They would keep the cluster red, which prevents Deploy from adding nodes.
             foreach (var index in await NeverStartedAsync(plan, cancellation))
                 await client.DeleteIndexAsync(index.As, cancellation);
             throw;
@@ -50,7 +50,8 @@ internal sealed class IndexRestore(
     }
 
     /// <summary>
-    /// Makes one call for each set of dead filters, because a call ignores a setting in all its indices.
+    /// Starts the pending restores, grouped by the allocation filters to ignore. Each group needs its own request, because
+    /// <c>ignore_index_settings</c> applies to all indices of a request.
     /// </summary>
     private async Task StartPendingAsync(RestorePlan plan, CancellationToken cancellation)
     {
@@ -64,8 +65,8 @@ internal sealed class IndexRestore(
     }
 
     /// <summary>
-    /// Deletes and restores again each index whose filters match no node. The snapshot's settings show only after a
-    /// restore has begun, and by then Elasticsearch has given it up, whatever is changed afterwards.
+    /// Deletes each index whose allocation filters match no node, and restores it again without them. A snapshot's settings only become
+    /// visible once the restore has begun. By then the restore has failed, and changing the settings does not restart it.
     /// </summary>
     private async Task RestartUnplaceableAsync(
         RestorePlan plan, Dictionary<string, IndexSettings> settings, CancellationToken cancellation)
@@ -87,7 +88,7 @@ internal sealed class IndexRestore(
         if (dead.Length == 0) return;
 
         var filters = RestoreSelection.Listed(dead);
-        warn($"{RestoreSelection.Listed(names)} came back without {filters}, which no node matches");
+        warn($"restored {RestoreSelection.Listed(names)} without the allocation filters that no node matches: {filters}");
     }
 
     private void WarnOfLoneBackingIndices(RestorePlan plan)
@@ -97,8 +98,8 @@ internal sealed class IndexRestore(
             var stream = RestoreSelection.StreamOf(index.Name);
             if (stream is null) continue;
 
-            warn($"{index.Name} came back outside the data stream {stream}, so searches of the stream miss it; "
-                + "POST /_data_stream/_modify with add_backing_index puts it in");
+            warn($"{index.Name} was restored outside the data stream {stream}, so searches of the stream miss it; "
+                + "to add it to the stream, use POST /_data_stream/_modify with add_backing_index");
         }
     }
 

@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 
 namespace Quorum.Snapshots.Restore;
 
-/// <summary>Reads a time as ISO 8601, git, PostgreSQL, mail, a web server's log or <c>date -u</c> writes it.</summary>
+/// <summary>Parses a time in the formats of ISO 8601, git, PostgreSQL, email, web server logs and <c>date -u</c>.</summary>
 internal static partial class PastedTime
 {
     private static readonly string[] Forms =
@@ -16,8 +16,8 @@ internal static partial class PastedTime
     ];
 
     /// <summary>
-    /// Returns null for a time without an offset, because an hour's difference can choose a snapshot that has the mistake.
-    /// A name such as CST is not enough, because it stands for several zones.
+    /// Returns null for a time without a UTC offset, because being an hour off can select a snapshot that already has the damage.
+    /// Abbreviations such as CST are ambiguous and are not accepted.
     /// </summary>
     public static DateTimeOffset? Parse(string text)
     {
@@ -30,7 +30,7 @@ internal static partial class PastedTime
     [GeneratedRegex("UTC|GMT|Z")]
     private static partial Regex Utc();
 
-    // .NET reads at most seven digits, and only after a point.
+    // .NET parses at most seven fractional digits, and does not accept a decimal comma.
     [GeneratedRegex("[.,]([0-9]{1,7})[0-9]*")]
     private static partial Regex Fraction();
 }

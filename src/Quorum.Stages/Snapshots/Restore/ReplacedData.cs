@@ -4,8 +4,8 @@ using Quorum.Foundation;
 namespace Quorum.Snapshots.Restore;
 
 /// <summary>
-/// What a refresh from another cluster deletes first: all of this cluster's data under the names that are asked for. An index
-/// that the other cluster has deleted since the last refresh goes too, or it would keep its aliases.
+/// The data that <c>--restore-replace</c> deletes first: everything in this cluster that matches the requested names. This includes indices
+/// that the source cluster no longer has, because they would otherwise keep their aliases.
 /// </summary>
 internal sealed record ReplacedData(IReadOnlyList<string> Indices, IReadOnlyList<string> Streams)
 {
@@ -17,12 +17,12 @@ internal sealed record ReplacedData(IReadOnlyList<string> Indices, IReadOnlyList
 
     public IEnumerable<string> Lines => IsEmpty ? [] :
     [
-        $"  first   stop the shippers of {RestoreSelection.Listed(Names)}: a write makes an index again, and the restore then fails",
+        $"  first   stop the shippers of {RestoreSelection.Listed(Names)}: a write recreates the deleted index, and the restore then fails",
         $"  delete  {Words.List(Names)}, with all their documents",
     ];
 
-    /// <summary>It changes nothing.</summary>
-    /// <returns>Also the cluster as it will be afterwards.</returns>
+    /// <summary>Finds the data to delete, without changing anything.</summary>
+    /// <returns>The data to delete, and the cluster's expected state after the deletion.</returns>
     public static async Task<(ReplacedData Data, RestoreSite Afterwards)> ReadAsync(
         ElasticsearchClient client, RestoreRequest request, RestoreSite site, CancellationToken cancellation)
     {

@@ -5,15 +5,13 @@ using Quorum.Snapshots.Choice;
 namespace Quorum.Snapshots.Restore;
 
 /// <summary>
-/// Compares a restored index with its original, document by document. It tries the newest whole snapshot first.
-/// When the index has changed since, it takes a new snapshot of it, so that both can be compared exactly.
+/// Compares a restored index with its original, document by document. The newest full snapshot is tried first. If the index has changed
+/// since that snapshot, a new snapshot is taken to allow an exact comparison.
 /// </summary>
 internal sealed class RestoreComparison(
     ElasticsearchClient client, ClusterSnapshots snapshots, RepositoryGoal goal, IClock clock)
 {
-    /// <summary>
-    /// Begins the name of each restored index, so that the leftovers of an interrupted drill are found.
-    /// </summary>
+    /// <summary>The name prefix of restored indices, by which a later drill finds the leftovers of an interrupted drill.</summary>
     public const string Prefix = "quorum-restored-";
 
     private const int Tries = 3;
@@ -33,8 +31,8 @@ internal sealed class RestoreComparison(
         return results[0];
     }
 
-    /// <param name="wanted">An index or a data stream. Null leaves it to <see cref="DrillChoice"/>.</param>
-    /// <param name="mayFindNothing">The result is empty on a cluster that nobody has written to.</param>
+    /// <param name="wanted">The index or data stream to test, or null to let <see cref="DrillChoice"/> choose.</param>
+    /// <param name="mayFindNothing">True to return an empty result instead of failing if the cluster has no data.</param>
     /// <exception cref="StageException">There is nothing to restore, or a restored index differs.</exception>
     public async Task<List<Result>> RunAllAsync(
         string? wanted, bool mayFindNothing, IProgress<StageProgress> progress, CancellationToken cancellation)
@@ -53,17 +51,19 @@ internal sealed class RestoreComparison(
                 if (await ProveOneOfAsync(newest, kind, choice, progress, cancellation) is { } result) results.Add(result);
             }
 
-            if (results is []) throw new StageException("Each index that the drill chose was deleted meanwhile.", Advice.Again);
+            if (results is []) throw new StageException("Each index that the drill chose was deleted during the drill.", Advice.Again);
             if (wanted is null || results.Find(result => !result.IsCompared) is not { } busy) return results;
 
             throw new StageException(
-                $"Index {busy.Index} was written to during each of {Tries} snapshots, so that it cannot be compared with the restored one.",
+                $"Index {busy.Index} was written to during each of {Tries} snapshots, so it cannot be compared with its restored copy.",
                 $"choose an index that nobody writes to: {Advice.To("RestoreDrill").With("--drill-index", "NAME")}");
         }
         catch (ElasticsearchException e)
         {
             throw new StageException(
-                $"The restore drill stopped: {e.Message}", $"{Advice.Again} first removes {Prefix}*", e);
+                $"The restore drill stopped: {e.Message}",
+                $"repeat the drill, which first removes leftover {Prefix}* indices: {Advice.Again}",
+                e);
         }
     }
 
@@ -80,7 +80,7 @@ internal sealed class RestoreComparison(
             await client.DeleteIndexAsync(left.Name, cancellation);
         }
 
-        // A drill's snapshot with the global state may be the only one of the whole cluster, so it stays.
+        // Keep a drill snapshot that includes the global state, because it may be the cluster's only full snapshot.
         foreach (var left in (await taken).Where(each => each.LacksGlobalState))
         {
             progress.Report(new(left.Snapshot, "removing", Detail: why));
@@ -88,8 +88,10 @@ internal sealed class RestoreComparison(
         }
     }
 
-    /// <summary>The next index stands in for one that goes away during the drill, or that is written to all the time.</summary>
-    /// <returns>Null when all have gone.</returns>
+    /// <summary>
+    /// Verifies the first usable candidate. Moves on if an index disappears during the drill or is written to constantly.
+    /// </summary>
+    /// <returns>Null if all candidates have disappeared.</returns>
     private async Task<Result?> ProveOneOfAsync(
         SnapshotInfo newest,
         IEnumerable<DrillSubject> subjects,
@@ -111,7 +113,7 @@ internal sealed class RestoreComparison(
             {
                 if (await choice.IsUnchangedAsync(subject.Index, cancellation)) throw;
 
-                progress.Report(new(subject.Index, "left out", Detail: "it was deleted, closed or replaced during the drill"));
+                progress.Report(new(subject.Index, "skipped", Detail: "it was deleted, closed or replaced during the drill"));
             }
         }
 
@@ -147,10 +149,10 @@ internal sealed class RestoreComparison(
 
         throw new StageException(
             $"The drill did not restore {subject.Index}: {lack}.",
-            $"choose a smaller one: {Advice.To("RestoreDrill").With("--drill-index", "NAME")}");
+            $"choose a smaller index: {Advice.To("RestoreDrill").With("--drill-index", "NAME")}");
     }
 
-    /// <returns>Null when the index was written to during the snapshot, and that leaves nothing to compare.</returns>
+    /// <returns>Null if writes during the snapshot made a comparison impossible.</returns>
     private async Task<Result?> CompareWithOwnSnapshotAsync(
         DrillSubject subject, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
@@ -166,7 +168,7 @@ internal sealed class RestoreComparison(
             var result = new Result(own.Snapshot, index, digest, took);
             if (digest == before || digest == after) return result;
 
-            // A data stream may never be at rest, but it only grows.
+            // A data stream may never be idle, but it only grows. The restored count must lie between the counts before and after.
             var isBetween = before.Count <= digest.Count && digest.Count <= after.Count;
             if (after != before)
                 return isBetween ? result with { Between = $"{before.Count} and {after.Count}" } : null;
@@ -176,7 +178,7 @@ internal sealed class RestoreComparison(
                 $"{index} restored from {own.Snapshot} differs from the original: {digest.Count} documents instead of "
                     + $"{before.Count}, checksum {digest.Sha256} instead of {before.Sha256}.",
                 "do not rely on this repository's snapshots until the cause is known; "
-                    + $"POST /_snapshot/{goal.Name}/_verify_integrity (8.16 on) checks the whole repository");
+                    + $"on 8.16 or later, check the entire repository with POST /_snapshot/{goal.Name}/_verify_integrity");
         }
         finally
         {
@@ -193,12 +195,12 @@ internal sealed class RestoreComparison(
     private async Task<(IndexDigest Digest, TimeSpan Took)> RestoredAsync(
         SnapshotInfo snapshot, string index, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
-        // A hidden or a backing index begins with a dot. The restored one must not look like a system index.
+        // Remove the leading dot of a hidden or backing index, so that the restored copy does not look like a system index.
         var name = Prefix + index.TrimStart('.');
         var started = clock.Now;
         try
         {
-            progress.Report(new(name, "restoring", Detail: $"{index} of {snapshot.Snapshot}"));
+            progress.Report(new(name, "restoring", Detail: $"{index} from {snapshot.Snapshot}"));
             await client.RestoreAsync(goal.Name, snapshot.Snapshot, new([index], name), cancellation);
 
             // Replicas are copied from the primaries, and prove nothing about the snapshot.
@@ -213,26 +215,25 @@ internal sealed class RestoreComparison(
         }
     }
 
-    /// <param name="DiffersFrom">
-    /// The newest snapshot, if the index has changed since and a new one was compared.
-    /// </param>
+    /// <param name="DiffersFrom">The snapshot that was tried first, if the index had changed since then and a new snapshot was compared
+    /// instead.</param>
     public sealed record Result(
         string Snapshot, string Index, IndexDigest Digest, TimeSpan Took, string? DiffersFrom = null)
     {
         /// <summary>The data stream that the index backs, or null.</summary>
         public string? Stream { get; init; }
 
-        /// <summary>The original's counts before and after the snapshot, if nothing else could be compared.</summary>
+        /// <summary>The original's document counts before and after the snapshot, if only the counts could be compared.</summary>
         public string? Between { get; init; }
 
-        /// <summary>False when the original was never at rest. Elasticsearch has still checked each restored file.</summary>
+        /// <summary>False if the original was written to constantly. Elasticsearch has still verified each restored file.</summary>
         public bool IsCompared { get; init; } = true;
 
         public string Proof => this switch
         {
             { IsCompared: false } => "not compared, because the original is written to all the time",
-            { Between: not null } => $"between the original's {Between}, which was written to meanwhile",
-            { Digest.Sha256: "" } => "as many as the original, and too many for a checksum",
+            { Between: not null } => $"as expected, because the original had between {Between} documents during the snapshot",
+            { Digest.Sha256: "" } => "as many as the original (too many for a checksum)",
             _ => "the same checksum as the original",
         };
     }

@@ -6,15 +6,13 @@ using static Quorum.Snapshots.RestoreSelection;
 
 namespace Quorum.Snapshots;
 
-/// <summary>
-/// Describes what a restore will do. It is made from what was already read, and makes no call itself.
-/// </summary>
+/// <summary>Describes what a restore will do. The plan is built from data that was already read, and sends no requests.</summary>
 public sealed class RestorePlan
 {
     private readonly RestoreSite _site;
     private readonly bool _resumes;
 
-    /// <param name="resumes">An interrupted run of the same request may have restored a part.</param>
+    /// <param name="resumes">True if an interrupted run of the same request may already have restored some indices.</param>
     /// <exception cref="StageException">The restore is not possible. The message lists every obstacle.</exception>
     public RestorePlan(RestoreRequest request, SnapshotContent snapshot, RestoreSite site, bool resumes = false)
     {
@@ -77,7 +75,7 @@ public sealed class RestorePlan
             yield return RestoreLine(indices);
 
             var dead = DeadFilters(indices);
-            if (dead.Length > 0) yield return $"          without {Listed(dead)}, which no node matches";
+            if (dead.Length > 0) yield return $"          without the allocation filters that no node matches: {Listed(dead)}";
         }
 
         var rest = byName.Skip(MostLines).ToList();
@@ -92,8 +90,8 @@ public sealed class RestorePlan
         }
 
         if (Pending.Count > 0)
-            yield return $"  needs   {RestoreSite.Size(_site.Needed(Snapshot, Pending))} with replicas, "
-                + $"of {RestoreSite.Size(_site.RoomOf(null))} below the low watermark";
+            yield return $"  needs   {RestoreSite.Size(_site.Needed(Snapshot, Pending))} with replicas; "
+                + $"{RestoreSite.Size(_site.RoomOf(null))} is free below the low watermark";
     }
 
     private string RestoreLine(IGrouping<string, RestoredIndex> indices)
@@ -135,7 +133,7 @@ public sealed class RestorePlan
     }
 
     /// <summary>
-    /// Even an empty cluster has hidden indices of its own. A restore of the whole cluster skips them.
+    /// Returns true for a hidden index that already exists, as some do even in an empty cluster. A full restore skips it.
     /// </summary>
     private bool IsClustersOwn(RestoredIndex index) =>
         Request.IsWholeCluster && !IsUserData(NameOf(index)) && _site.Names.Contains(index.As) && !IsRestored(index);
@@ -144,8 +142,8 @@ public sealed class RestorePlan
         _resumes && PredatesSnapshot(index.As) && !_site.Lost.ContainsKey(index.As);
 
     /// <summary>
-    /// A restored index keeps the creation date of its original. An index that a client has made meanwhile is younger
-    /// than the snapshot.
+    /// Returns true if the index was created before the snapshot. A restored index keeps its original creation date, whereas an index that
+    /// a client has recreated is newer than the snapshot.
     /// </summary>
     private bool PredatesSnapshot(string index)
     {
@@ -173,9 +171,9 @@ public sealed class RestorePlan
     private IEnumerable<Problem> ContentProblems()
     {
         Remedy chooseAnother =
-            $"choose another snapshot with --restore-snapshot, or other names: {Advice.Docs("restore")}";
+            $"choose another snapshot with --restore-snapshot, or other indices or features: {Advice.Docs("restore")}";
         if (Snapshot.State is not ("SUCCESS" or "PARTIAL"))
-            yield return new($"its state is {Snapshot.State}", chooseAnother);
+            yield return new($"the snapshot's state is {Snapshot.State}", chooseAnother);
 
         foreach (var feature in Snapshot.FeatureStates)
         {
@@ -183,7 +181,7 @@ public sealed class RestorePlan
             if (asked.Count == 0) continue;
 
             yield return new(
-                $"{Listed(asked)} comes only with the feature {feature.FeatureName}",
+                $"{Listed(asked)} can only be restored with the feature {feature.FeatureName}",
                 Advice.To("RestoreData").With("--restore-features", feature.FeatureName));
         }
 
@@ -191,7 +189,7 @@ public sealed class RestorePlan
 
         var saved = Snapshot.Indices.Concat(Snapshot.DataStreams);
         foreach (var alias in Request.Indices.Where(_site.Aliases.ContainsKey).Except(saved))
-            yield return new($"{alias} is an alias of {Listed(_site.Aliases[alias])}", "name the indices, not their alias");
+            yield return new($"{alias} is an alias of {Listed(_site.Aliases[alias])}", "specify the indices, not their alias");
     }
 
     private IEnumerable<Problem> VersionProblems()
@@ -201,13 +199,13 @@ public sealed class RestorePlan
         var isTooOld = version.IsKnown && version.Major < _site.Oldest.Major - 1;
         if (isTooNew || isTooOld)
             yield return new(
-                $"Elasticsearch {Snapshot.Version} took it, and this cluster has nodes of {_site.Oldest}",
-                $"restore it into a cluster of {version} or later, up to {version.Major + 1}.x");
+                $"the snapshot was taken by Elasticsearch {Snapshot.Version}, but this cluster has nodes of version {_site.Oldest}",
+                $"restore the snapshot into a cluster of {version} or later, up to {version.Major + 1}.x");
     }
 
     private IEnumerable<Problem> NameProblems()
     {
-        // Elasticsearch itself would overwrite a closed index, and a data stream's list of indices.
+        // Refuse existing names here, because Elasticsearch would overwrite a closed index or a data stream's list of indices.
         var taken = Pending
             .Select(index => Request.Prefix + NameOf(index))
             .Concat(Pending.Select(index => index.As))
@@ -217,14 +215,14 @@ public sealed class RestorePlan
         if (taken.Count > 0)
         {
             Remedy beside = $"restore under new names: {Advice.Again.With("--restore-prefix", $"restored-{Request.Prefix}")}";
-            Remedy instead = $"or delete this cluster's data first, with consent: {Advice.Again.With("--restore-replace")}";
+            Remedy instead = $"or delete this cluster's data first, after a confirmation: {Advice.Again.With("--restore-replace")}";
             var remedy = Request switch
             {
-                { Replaces: true } => $"delete or rename them, then {Advice.Again}",
+                { Replaces: true } => $"delete or rename whatever uses these names, then {Advice.Again}",
                 { From: not null, Prefix: "" } => Remedy.Join([beside, instead]),
                 _ => beside,
             };
-            yield return new($"a restore overwrites nothing, and these exist: {Listed(taken)}", remedy);
+            yield return new($"a restore overwrites nothing, and these names already exist: {Listed(taken)}", remedy);
             yield break;
         }
 
@@ -234,13 +232,13 @@ public sealed class RestorePlan
         var present = _site.Names.Where(IsUserData).Order().ToList();
         if (present.Count > 0)
             yield return new(
-                $"a whole cluster is restored only into an empty one, and this one has {Listed(present)}",
+                $"a full restore needs an empty cluster, but this cluster has {Listed(present)}",
                 $"restore only the data: {Advice.Again.With("--restore-indices", "*")}");
     }
 
     private IEnumerable<Problem> RoomProblems()
     {
-        Remedy remedy = $"add nodes or larger volumes and {Advice.Deploy}, or choose less with --restore-indices";
+        Remedy remedy = $"add nodes or larger volumes and run {Advice.Deploy}, or restore fewer indices with --restore-indices";
         return _site.Lacks(Snapshot, Pending).Select(lack => new Problem(lack, remedy));
     }
 }

@@ -3,7 +3,7 @@ using Quorum.Foundation;
 
 namespace Quorum.Snapshots;
 
-/// <summary>What one restored index holds, and what that was compared with.</summary>
+/// <summary>The document count and checksum of a restored index, and the result of comparing them with the original.</summary>
 /// <param name="Against">Null when there was nothing to compare with.</param>
 public sealed record RestoreProof(string Index, IndexDigest Digest, string? Against, bool Same)
 {
@@ -28,7 +28,7 @@ public sealed record RestoreProof(string Index, IndexDigest Digest, string? Agai
         var left = mostDocuments;
         foreach (var index in plan.Indices)
         {
-            progress.Report(new("proof", "reading", (double)proofs.Count / plan.Indices.Count, index.As));
+            progress.Report(new("verification", "reading", (double)proofs.Count / plan.Indices.Count, index.As));
 
             var noted = SnapshotChecksums.Noted(plan.Snapshot, index.Name);
             var most = noted is null ? Math.Min(left, IndexDigest.MostDocuments) : IndexDigest.MostDocuments;
@@ -68,7 +68,7 @@ public sealed record RestoreProof(string Index, IndexDigest Digest, string? Agai
         return $"{Words.Count(Digest.Count, "document")}, {checksum}; {comparison}";
     }
 
-    /// <summary>Returns the open indices whose primaries all serve.</summary>
+    /// <summary>Returns the open indices whose primary shards are all active.</summary>
     private static async Task<HashSet<string>> ReadableIndicesAsync(
         ElasticsearchClient client, CancellationToken cancellation)
     {
@@ -89,21 +89,21 @@ public sealed record RestoreProof(string Index, IndexDigest Digest, string? Agai
     {
         var same = noted == SnapshotChecksums.Text(digest);
         var difference = same ? "" : $" ({noted})";
-        return new(index.As, digest, $"the original at the snapshot{difference}", same) { Fails = !same };
+        return new(index.As, digest, $"the original at the time of the snapshot{difference}", same) { Fails = !same };
     }
 
     private static RestoreProof AgainstLive(RestoredIndex index, IndexDigest digest, IndexDigest live)
     {
         var same = live == digest;
-        var difference = same ? "" : $" ({live.Count} documents), which may have been written to since";
-        return new(index.As, digest, $"{index.Name} now{difference}", same);
+        var difference = same ? "" : $" ({live.Count} documents), which may have been written to since the snapshot";
+        return new(index.As, digest, $"the live index {index.Name}{difference}", same);
     }
 
     private static string VerdictOf(RestoreProof proof) => proof switch
     {
-        { Against: null } => "not compared, because the original is not here",
-        { Same: false } => "unlike the original",
-        { Digest.Sha256: "" } => "with the original's count",
+        { Against: null } => "not compared, because the original is not available",
+        { Same: false } => "different from the original",
+        { Digest.Sha256: "" } => "with the original's document count",
         _ => "with the original's checksum",
     };
 }

@@ -5,19 +5,18 @@ using Quorum.Running;
 namespace Quorum.Snapshots.Restore;
 
 /// <summary>
-/// Holds what an unfinished restore cannot read back from the cluster. It is written to SSM before anything is
-/// restored.
+/// The state that is needed to resume a restore and cannot be read from the cluster. It is written to SSM before anything is restored.
 /// </summary>
 /// <param name="Request">Identifies the command, and the cluster that it ran on.</param>
 /// <param name="Placement">This cluster's own allocation settings, which a snapshot's global state replaces.</param>
-/// <param name="Undo">The snapshot that has the replaced state; null when there is none.</param>
-/// <param name="HasState">The global state and the features are done.</param>
+/// <param name="Undo">The snapshot that saves the state that the restore replaces, or null if there is none.</param>
+/// <param name="HasState">True once the global state and the feature states are restored.</param>
 internal sealed record RestoreRecord(
     string Request, string Snapshot, Dictionary<string, string> Placement, string? Undo, bool HasState = false)
 {
     /// <summary>
-    /// This value stands for no record. The parameter is not deleted, because SSM would not give its name out again at
-    /// once.
+    /// The value that means "no record". The parameter is not deleted, because SSM does not allow a deleted parameter's name to be reused
+    /// at once.
     /// </summary>
     public const string None = "none";
 
@@ -28,7 +27,7 @@ internal sealed record RestoreRecord(
     ];
 
     /// <summary>
-    /// The shards that an earlier release has started empty and was refilling, by index. This release only reads them.
+    /// The shards, by index, that an earlier Quorum release allocated empty and was refilling. This release never adds any.
     /// </summary>
     public Dictionary<string, int[]> Refilling { get; init; } = [];
 
@@ -39,31 +38,32 @@ internal sealed record RestoreRecord(
     public string[]? WorkingKeys { get; init; }
 
     /// <summary>
-    /// When the newest snapshot had ended, in milliseconds since 1970. Later ones hold what was restored so far, and
-    /// must not be chosen. Null means that everything comes from <see cref="Snapshot"/>.
+    /// The end time, in Unix milliseconds, of the newest snapshot when the restore began. Later snapshots contain partly restored data and
+    /// must not be used. Null means that everything comes from <see cref="Snapshot"/>.
     /// </summary>
     public long? SnapshotsUntil { get; init; }
 
-    /// <summary>The names that are restored, where others are mended. Null means all names of the request.</summary>
+    /// <summary>The names to restore, if the rest of the request is repaired in place. Null means all requested names.</summary>
     public string[]? Indices { get; init; }
 
     /// <summary>
-    /// The last snapshot whose indices have their aliases. From then on, those belong to the applications. An earlier
-    /// release also listed the snapshots before it.
+    /// The last snapshot for whose indices the aliases have been corrected. A resumed run leaves those aliases to the applications. Records
+    /// from an earlier release also list the preceding snapshots.
     /// </summary>
     public string[] WithAliases { get; init; } = [];
 
-    /// <summary>Another restore that was unfinished when this one began. It is the record again afterwards.</summary>
+    /// <summary>Another restore that was unfinished when this restore began. It becomes the current record again afterwards.</summary>
     public RestoreRecord? Earlier { get; init; }
 
-    /// <summary>An earlier release left aliases as they came, so its restore has none to correct.</summary>
+    /// <summary>
+    /// Returns true if the aliases restored from the snapshot need no more correction. This is always true for a restore begun by an
+    /// earlier release, which did not correct aliases.
+    /// </summary>
     /// <param name="order">The snapshots of the restore, in the order in which they are restored.</param>
     public bool HasAliasesOf(string snapshot, IEnumerable<string> order) =>
         SnapshotsUntil is null || order.SkipWhile(each => each != snapshot).Any(WithAliases.Contains);
 
-    /// <summary>
-    /// Returns true when a feature has lost an index, although this restore had visibly brought it back.
-    /// </summary>
+    /// <summary>Returns true if a feature's index was lost again after this restore had recovered it.</summary>
     /// <param name="recorded">This record's snapshot.</param>
     public bool IsLostAgain(
         string[] features, RestoreSite site, SnapshotContent recorded, IEnumerable<SnapshotContent> all)
@@ -84,14 +84,14 @@ internal sealed record RestoreRecord(
     public RestoreRecord? Without(string request) =>
         Request == request ? Earlier : this with { Earlier = Earlier?.Without(request) };
 
-    /// <summary>Puts this record before the others. The oldest of them go when SSM has no room for them.</summary>
+    /// <summary>Puts this record in front of the others, and drops the oldest records if the SSM parameter would be too large.</summary>
     public RestoreRecord Before(RestoreRecord? others)
     {
         var all = Shortened() with { Earlier = others };
         return others is null || all.Fits() ? all : Before(others.WithoutOldest());
     }
 
-    /// <summary>Leaves out the lists for which SSM has no room. A run that continues this one can do without them.</summary>
+    /// <summary>Omits the lists that do not fit into the SSM parameter. A resumed run can work without them.</summary>
     private RestoreRecord Shortened()
     {
         var withoutKeys = this with { WorkingKeys = null };

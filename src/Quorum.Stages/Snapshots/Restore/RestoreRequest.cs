@@ -7,33 +7,28 @@ using Quorum.Snapshots.Restore;
 
 namespace Quorum.Snapshots;
 
-/// <summary>What a person asks of <c>RestoreData</c>.</summary>
-/// <param name="Snapshot">
-/// The snapshot's name or its beginning. Null means the newest that holds what is asked for.
-/// </param>
+/// <summary>The options of a <c>RestoreData</c> command.</summary>
+/// <param name="Snapshot">The snapshot's name or name prefix. Null selects the newest snapshot with the requested data.</param>
 /// <param name="Indices">Names of indices and data streams. They may contain <c>*</c>.</param>
-/// <param name="Prefix">Goes before each restored name. An empty prefix keeps the names.</param>
+/// <param name="Prefix">The prefix for each restored name. An empty prefix keeps the original names.</param>
 /// <param name="From">Where the snapshots are. Null means this cluster's own repository.</param>
 public sealed partial record RestoreRequest(
     string? Snapshot, string[] Indices, string[] Features, string Prefix, string? From)
 {
-    /// <summary>
-    /// Names the persistent settings, templates, pipelines and lifecycle policies. A person asks for them like a
-    /// feature.
-    /// </summary>
+    /// <summary>The feature name that selects the persistent settings, templates, pipelines and lifecycle policies.</summary>
     public const string GlobalState = "global-state";
 
     public const string Security = "security";
 
     public bool IsWholeCluster => this is { Indices: [], Features: [], Prefix: "" };
 
-    /// <summary>Only snapshots that had ended by then count.</summary>
+    /// <summary>If set, only snapshots that finished before this time are considered.</summary>
     internal DateTimeOffset? Before { get; init; }
 
-    /// <summary>What the cluster has under the names that are asked for is deleted first.</summary>
+    /// <summary>True to first delete the existing indices and data streams that match the requested names.</summary>
     internal bool Replaces { get; init; }
 
-    /// <summary>The time as it is typed.</summary>
+    /// <summary>The value of <c>--restore-before</c>, formatted for the command line.</summary>
     internal string? BeforeText => Before?.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
 
     /// <summary>
@@ -62,7 +57,7 @@ public sealed partial record RestoreRequest(
     internal static RestoreRequest Read(
         string? snapshot, string? indices, string? features, string? prefix, string? from, string? before, bool replaces)
     {
-        // A refresh takes the other cluster's data, and leaves this one's settings and policies as they are.
+        // By default, --restore-replace restores all of the other cluster's data, but keeps this cluster's settings and policies.
         var indexNames = indices?.Split('+') ?? (replaces ? ["*"] : []);
         var featureNames = features?.Split('+') ?? [];
         var request = new RestoreRequest(snapshot, indexNames, featureNames, prefix ?? "", from)
@@ -75,12 +70,12 @@ public sealed partial record RestoreRequest(
         if (before is not null && request.Before is null)
             problems.Add(new("RestoreBefore", before, "expected a time with its zone, e.g. 2027-01-31T14:05Z or 2027-01-31T15:05+01:00"));
         if (replaces && from is null)
-            problems.Add(new("RestoreReplace", "true", "add --restore-from: only another cluster's data replaces this one's"));
-        if (replaces && prefix is not null) RefusePrefix("leave it out with RestoreReplace, which keeps the names");
+            problems.Add(new("RestoreReplace", "true", "add --restore-from: data can only be replaced from another cluster's snapshots"));
+        if (replaces && prefix is not null) RefusePrefix("cannot be combined with RestoreReplace, which keeps the original names");
 
         Expect(
             Name(), "RestoreSnapshot", [snapshot],
-            "a snapshot's name or its beginning, e.g. quorum-nightly-2027.01.31");
+            "a snapshot's name or the start of its name, e.g. quorum-nightly-2027.01.31");
         Expect(Name(), "RestoreIndices", indexNames, "lower-case names of indices or data streams, e.g. books+logs-*");
         Expect(Word(), "RestoreFeatures", featureNames, $"names of features, e.g. kibana+{Security}+{GlobalState}");
         Expect(Word(), "RestorePrefix", [prefix], "up to 64 lower-case letters, digits, - and _, e.g. restored-");
@@ -88,9 +83,9 @@ public sealed partial record RestoreRequest(
             problems.Add(new("RestoreFrom", from, $"expected {SourcePlace.Expected}"));
 
         if (request.Prefix.StartsWith("quorum-", StringComparison.Ordinal))
-            RefusePrefix("must not begin with quorum-: Quorum deletes such indices as its own");
+            RefusePrefix("must not begin with quorum-: Quorum treats such indices as its own and may delete them");
         if (request is { Prefix: not "", Features: not [] })
-            RefusePrefix("leave it out with RestoreFeatures: a feature's state cannot get another name");
+            RefusePrefix("cannot be combined with RestoreFeatures: a feature state cannot be restored under another name");
 
         if (problems.Count > 0) throw new InputException(problems);
         return request;

@@ -8,17 +8,17 @@ using Quorum.Snapshots.Choice;
 namespace Quorum.Snapshots;
 
 /// <param name="Name">The index's name in the snapshot.</param>
-/// <param name="As">The name that it gets in the cluster.</param>
-/// <param name="Stream">The data stream that it comes with; null when it comes alone.</param>
+/// <param name="As">The index's name after the restore.</param>
+/// <param name="Stream">The data stream with which the index is restored, or null if it is restored on its own.</param>
 public sealed record RestoredIndex(string Name, string As, string? Stream = null);
 
-/// <summary>Decides which snapshot a request means, and which part of it.</summary>
+/// <summary>Selects the snapshot for a restore request, and the indices and features to restore from it.</summary>
 public static partial class RestoreSelection
 {
-    /// <summary>This word is in the name of the snapshot that keeps what a restore replaces.</summary>
+    /// <summary>Part of the name of the safety snapshot, which saves the state that a restore is about to replace.</summary>
     public const string Undo = "before-restore";
 
-    /// <summary>A plan and its result have a line for this many indices, so that both fit on a screen.</summary>
+    /// <summary>The maximum number of indices listed in a plan or its result, so that both fit on one screen.</summary>
     internal const int MostLines = 12;
 
     private const int MostListed = 8;
@@ -32,7 +32,7 @@ public static partial class RestoreSelection
         var named = newestFirst.Find(each => each.Snapshot == request.Snapshot);
         if (named is not null) return named;
 
-        // When no snapshot fits, the closest is chosen, and the plan says what is wrong with it.
+        // If no snapshot fits, choose the closest match, so that the plan can report what it lacks.
         var candidates = Candidates(all, request, oldest)
             .Where(each => request.Snapshot is not null || !WholeSnapshots.IsScratch(each.Snapshot))
             .ToList();
@@ -49,13 +49,13 @@ public static partial class RestoreSelection
         var withName = request.Snapshot is null ? "" : $" named {request.Snapshot}";
         var present = Listed(newestFirst.Select(each => each.Snapshot));
         throw new StageException(
-            $"The repository has no complete snapshot{withName}. Newest first, it has: {present}.",
-            $"name one with --restore-snapshot, or another repository with --restore-from: {Advice.Docs("restore")}");
+            $"The repository has no complete snapshot{withName}. Its snapshots, newest first: {present}.",
+            $"specify a snapshot with --restore-snapshot, or another repository with --restore-from: {Advice.Docs("restore")}");
     }
 
     /// <summary>
-    /// Returns the snapshots that the request may mean, the best first. An older snapshot stands in for one that is too
-    /// new only when the request gives a name.
+    /// Returns the snapshots that match the request, best first. If the request specifies a name, snapshots from an Elasticsearch version
+    /// that is too new for the cluster are sorted last.
     /// </summary>
     internal static List<SnapshotContent> Candidates(
         IReadOnlyList<SnapshotContent> all, RestoreRequest request, ElasticsearchVersion oldest)
@@ -72,24 +72,23 @@ public static partial class RestoreSelection
         ];
     }
 
-    /// <summary>Returns a sentence for each thing that the request asks for and the snapshot lacks.</summary>
+    /// <summary>Returns a message for each requested item that the snapshot lacks.</summary>
     public static IEnumerable<string> Absent(SnapshotContent snapshot, RestoreRequest request)
     {
-        // A request may have thousands of names, so those that are there are found in one pass.
+        // A request may have thousands of names, so find all that exist in the snapshot in a single pass.
         var found = Select(snapshot, Patterns(request), "").Select(NameOf);
         foreach (var pattern in Patterns(request).Except(found).Where(pattern => !Select(snapshot, [pattern], "").Any()))
         {
             var present = Select(snapshot, ["*"], "").Select(NameOf);
-            yield return $"it has no index or data stream {pattern}; it has: {Listed(present)}";
+            yield return $"the snapshot has no index or data stream {pattern}; it has: {Listed(present)}";
         }
 
         foreach (var feature in request.Features.Except(Features(snapshot)))
-            yield return $"it has no feature state {feature}; it has: {Listed(Features(snapshot))}";
-
-        // An index of which no shard was saved is not among the snapshot's indices.
+            yield return $"the snapshot has no feature state {feature}; it has: {Listed(Features(snapshot))}";
+        // If no shard of an index was saved, the snapshot lists the index only under its failures.
         var failed = snapshot with { Indices = [.. snapshot.Failures.Select(failure => failure.Index).Distinct()] };
         var partial = Indices(failed, request).Select(index => index.Name).ToList();
-        if (partial.Count > 0) yield return $"it lacks shards of {Listed(partial)}";
+        if (partial.Count > 0) yield return $"the snapshot lacks shards of {Listed(partial)}";
     }
 
     public static IEnumerable<RestoredIndex> Indices(SnapshotContent snapshot, RestoreRequest request) =>
@@ -103,13 +102,13 @@ public static partial class RestoreSelection
         return snapshot.IncludeGlobalState ? features.Append(RestoreRequest.GlobalState) : features;
     }
 
-    /// <summary>Returns the name by which a person asks for the index: its data stream's, if it has one.</summary>
+    /// <summary>Returns the name by which a user requests the index. For a backing index, this is the data stream's name.</summary>
     public static string NameOf(RestoredIndex index) => index.Stream ?? index.Name;
 
-    /// <summary>Returns false for an index that Elasticsearch, Kibana or Quorum keeps for itself.</summary>
+    /// <summary>Returns false for an internal index of Elasticsearch, Kibana or Quorum.</summary>
     public static bool IsUserData(string name) => name[0] != '.' && !Scratch().IsMatch(name);
 
-    /// <returns>Null unless the name is that of a backing index.</returns>
+    /// <returns>The data stream of a backing index, or null for any other index.</returns>
     internal static string? StreamOf(string index)
     {
         var stream = Backing().Match(index).Groups["stream"];
@@ -119,7 +118,8 @@ public static partial class RestoreSelection
     public static string Listed(IEnumerable<string> names) => Words.List(names.Distinct(), MostListed, none: "none");
 
     /// <summary>
-    /// A partial snapshot serves for named indices, because all snapshots are partial while one index is red.
+    /// Returns true if the snapshot's state allows the restore. PARTIAL is accepted if the request lists indices, because every snapshot is
+    /// partial while any index is red.
     /// </summary>
     private static bool IsUsable(SnapshotContent snapshot, RestoreRequest request) =>
         snapshot.State == "SUCCESS" || (snapshot.State == "PARTIAL" && request.Indices.Length > 0);
@@ -130,16 +130,16 @@ public static partial class RestoreSelection
         return start is null || Matches($"{start.TrimEnd('-')}-*", snapshot) || Matches(start, snapshot);
     }
 
-    /// <summary>Refuses to pass off snapshots of a part as the whole cluster.</summary>
+    /// <summary>Refuses a full restore if user data exists only in snapshots that cover a part of the cluster.</summary>
     private static void RequireNoData(List<SnapshotContent> partial)
     {
         var held = WholeSnapshots.UserNames(partial.SelectMany(each => each.Indices));
         if (held.Count == 0) return;
 
         throw new StageException(
-            "Nothing was changed: no snapshot holds the whole cluster with its data. "
-                + $"Snapshots of a part hold {Listed(held.Order(StringComparer.Ordinal))}.",
-            $"restore each from the newest snapshot that holds it: {Advice.Again.With("--restore-indices", "*")}");
+            "Nothing was changed: the repository has no full snapshot of the cluster that contains data. "
+                + $"Other snapshots hold {Listed(held.Order(StringComparer.Ordinal))}.",
+            $"restore each index from the newest snapshot that holds it: {Advice.Again.With("--restore-indices", "*")}");
     }
 
     internal static string[] Patterns(RestoreRequest request) =>
@@ -176,7 +176,7 @@ public static partial class RestoreSelection
     internal static bool Matches(string pattern, string name) =>
         FileSystemName.MatchesSimpleExpression(pattern, name, ignoreCase: false);
 
-    // Lifecycle actions put words such as "shrink-x1y2-" in front.
+    // Lifecycle actions add prefixes such as "shrink-x1y2-" to a backing index's name.
     [GeneratedRegex(@"^((?<kept>\.[df]s-)|.+-\.[df]s-)(?<stream>.+?)(-\d{4}\.\d\d\.\d\d)?-\d{6}\z")]
     private static partial Regex Backing();
 

@@ -25,10 +25,10 @@ public sealed record RestoreSite(
     /// <summary>The indices and data streams of each alias.</summary>
     internal IReadOnlyDictionary<string, string[]> Aliases { get; init; } = new Dictionary<string, string[]>();
 
-    /// <summary>Empty hidden indices that are deleted for the snapshot's. The other properties leave them out.</summary>
+    /// <summary>The empty hidden indices that the snapshot's versions will replace. The other properties omit these indices.</summary>
     internal IReadOnlyList<string> Placeholders { get; init; } = [];
 
-    /// <summary>The bytes that each data node restores in a second.</summary>
+    /// <summary>The restore rate of each data node, in bytes per second.</summary>
     internal IReadOnlyList<long> CopyRates { get; init; } = [];
 
     public static async Task<RestoreSite> ReadAsync(ElasticsearchClient client, CancellationToken cancellation)
@@ -60,8 +60,8 @@ public sealed record RestoreSite(
     }
 
     /// <summary>
-    /// Returns the names of the allocation filters that leave the index no node. These are the filters that match no
-    /// node by themselves, or all filters if dropping those is not enough.
+    /// Returns the allocation filters that must be dropped for the index to be allocated. These are the filters that match no node
+    /// individually, or all filters if dropping only those is not enough.
     /// </summary>
     internal string[] DeadFilters(IndexSettings? index)
     {
@@ -74,8 +74,8 @@ public sealed record RestoreSite(
     }
 
     /// <summary>
-    /// Returns a sentence for each reason why the indices do not fit. An index's tier and replicas are known only if
-    /// its original is still here.
+    /// Returns a message for each reason why the indices do not fit. An index's tier and replica count are only known if the original index
+    /// still exists in this cluster.
     /// </summary>
     public IEnumerable<string> Lacks(SnapshotContent snapshot, IReadOnlyList<RestoredIndex> indices)
     {
@@ -86,7 +86,7 @@ public sealed record RestoreSite(
             yield return $"no node has the role {homeless.Key}, needed by {names}";
         }
 
-        // Only the first lack of room is told: that of a tier, or else that of all data nodes together.
+        // Report only the first shortage of disk space. Check each tier first, and then all data nodes together.
         var tiers = indices.GroupBy(TierOf).Where(tier => tier.Key is not null && NodesOf(tier.Key).Any());
         var lackInTier = tiers.Select(tier => LackOfRoom(snapshot, tier.Key, tier)).OfType<string>().FirstOrDefault();
         var lack = lackInTier ?? LackOfRoom(snapshot, tier: null, indices);
@@ -99,7 +99,9 @@ public sealed record RestoreSite(
         return bytes * (1 + ReplicasOf(index));
     });
 
-    /// <summary>No node holds two copies of a shard. One replica always stays, because a node may only be out for a moment.</summary>
+    /// <summary>
+    /// Returns how many replicas fit, at one shard copy per node. The minimum is 1, because a node may only be down briefly.
+    /// </summary>
     internal int MostReplicas(IndexSettings index) => Math.Max(1, NodesOf(TierOf(index)).Count() - 1);
 
     /// <param name="tier">Null means all data nodes.</param>
@@ -125,7 +127,7 @@ public sealed record RestoreSite(
         }
     }
 
-    /// <summary>A node must pass one of the include filters, and all of the others.</summary>
+    /// <summary>Returns true if some node matches at least one include filter and passes all require and exclude filters.</summary>
     private bool HasNode(List<Filter> filters)
     {
         var includes = filters.FindAll(filter => filter.Kind == "include");
@@ -142,7 +144,7 @@ public sealed record RestoreSite(
         var needed = Needed(snapshot, indices);
         var room = RoomOf(tier);
         if (needed > room)
-            return $"it needs {Size(needed)} with replicas, and {nodes} have {Size(room)} below the low watermark";
+            return $"the restore needs {Size(needed)} with replicas, but {nodes} have only {Size(room)} free below the low watermark";
 
         var details = indices.Select(index => snapshot.IndexDetails.GetValueOrDefault(index.Name));
         var largestShard = details.Max(detail => detail?.SizeInBytes / Math.Max(1, detail?.ShardCount ?? 1)) ?? 0;
@@ -150,7 +152,7 @@ public sealed record RestoreSite(
         if (largestShard <= mostRoom) return null;
 
         return $"a shard needs {Size(largestShard)}, "
-            + $"and none of {nodes} has more than {Size(mostRoom)} below the low watermark";
+            + $"but none of {nodes} has more than {Size(mostRoom)} free below the low watermark";
     }
 
     private int ReplicasOf(RestoredIndex index)

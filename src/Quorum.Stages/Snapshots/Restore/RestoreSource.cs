@@ -17,7 +17,8 @@ namespace Quorum.Snapshots;
 public sealed partial class RestoreSource
 {
     /// <summary>
-    /// Nodes of the embedded AWS see only their own snapshot folder, so they get a copy of the other.
+    /// The snapshot folder to copy. Nodes on the embedded AWS can only read their own cluster's folder, so the source cluster's snapshots
+    /// are copied into it.
     /// </summary>
     private readonly (string From, string To)? _copy;
 
@@ -26,10 +27,11 @@ public sealed partial class RestoreSource
     {
     }
 
-    /// <param name="option">The option that gave the source, for advice.</param>
+    /// <param name="option">The option that specified the source, for use in advice.</param>
     internal RestoreSource(string from, QuorumSettings settings, string option)
     {
-        var place = SourcePlace.Parse(from) ?? throw new StageException($"{from} names no snapshots.", $"give {SourcePlace.Expected}");
+        var place = SourcePlace.Parse(from)
+            ?? throw new StageException($"{from} is not a valid snapshot location.", $"specify {SourcePlace.Expected}");
         var path = $"{place.Name}/{place.Folder}";
         var name = NameOf(from);
         Key = KeyOf(from);
@@ -58,20 +60,20 @@ public sealed partial class RestoreSource
 
     public RepositoryGoal Repository { get; }
 
-    /// <summary>The bucket, if neither its name nor the person has told its region.</summary>
+    /// <summary>The bucket's name if its region is unknown, because the name has no region and the user specified none.</summary>
     internal string? BucketWithoutRegion { get; }
 
     /// <summary>Identifies the bucket and the folder.</summary>
     internal string Key { get; }
 
-    /// <summary>Returns the <see cref="Key"/> of a source, which the nodes need not be able to read.</summary>
+    /// <summary>Returns the <see cref="Key"/> of a source, without checking that the nodes can read the source.</summary>
     internal static string KeyOf(string from)
     {
         var place = SourcePlace.Parse(from)!;
         return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{place.Name}/{place.Folder}")))[..12];
     }
 
-    /// <summary>Returns the name of a source's repository, which cannot hold a slash.</summary>
+    /// <summary>Returns the repository name for a source. A folder path is hashed, because the name cannot contain a slash.</summary>
     internal static string NameOf(string from)
     {
         var place = SourcePlace.Parse(from)!;
@@ -81,7 +83,7 @@ public sealed partial class RestoreSource
     internal RestoreSource In(string region) =>
         new(Repository with { Settings = Repository.Settings.Concat(RepositoryGoal.InRegion(region)).ToDictionary() }, Key);
 
-    /// <returns>False when it was registered already.</returns>
+    /// <returns>False if the repository was already registered.</returns>
     public async Task<bool> OpenAsync(ElasticsearchClient client, CancellationToken cancellation)
     {
         if (_copy is { } copy) CopyFolder(copy.From, copy.To);
@@ -102,7 +104,7 @@ public sealed partial class RestoreSource
         }
         catch (ElasticsearchException)
         {
-            // Elasticsearch keeps a repository that a running restore or a mounted index reads from.
+            // Elasticsearch refuses to unregister a repository that a running restore or a mounted index uses. Leave it registered.
         }
     }
 
@@ -145,10 +147,10 @@ public sealed partial class RestoreSource
         if (matching.Count == 1) return matching[0];
 
         var from = $"{place.Name}/{place.Folder}".TrimEnd('/');
-        var entry = place.Folder == "" ? "BUCKET (a cluster's is CLUSTER-snapshots-ACCOUNT-REGION)" : from;
+        var (entry, hint) = place.Folder == "" ? ("BUCKET", " (a cluster's bucket is named CLUSTER-snapshots-ACCOUNT-REGION)") : (from, "");
         throw new StageException(
-            $"{from} does not name one of the buckets that the nodes may read: {RestoreSelection.Listed(readable)}.",
-            $"add restoreFrom={entry} to InfraOptions, then as an administrator: {Advice.ProvisionInfra}");
+            $"{from} does not identify one of the buckets that the nodes may read: {RestoreSelection.Listed(readable)}.",
+            $"add \"restoreFrom\": [\"{entry}\"] to InfraOptions{hint}, then as an administrator: {Advice.ProvisionInfra}");
 
         bool IsMeant(string bucket) => bucket == place.Name || bucket.StartsWith($"{place.Name}-snapshots-", StringComparison.Ordinal);
 
@@ -156,7 +158,7 @@ public sealed partial class RestoreSource
             readable.Any(allowed => $"{bucket}/{place.Folder}/".StartsWith($"{allowed.TrimEnd('/')}/", StringComparison.Ordinal));
     }
 
-    /// <summary>The embedded AWS has no S3, so a folder among the cluster's snapshots stands for the bucket.</summary>
+    /// <summary>Throws if the bucket has no local copy. The embedded AWS has no S3 and uses a subfolder of the snapshot folder.</summary>
     private static void RequireLocalFolder(string path, QuorumSettings settings)
     {
         var folder = Path.Combine(settings.LocalSnapshotFolder, path);

@@ -4,11 +4,12 @@ using Quorum.Foundation;
 
 namespace Quorum.Snapshots;
 
-/// <summary>Follows indices that are being restored. It waits as long as bytes arrive.</summary>
+/// <summary>Waits for indices that are being restored, for as long as the restore makes progress.</summary>
 public sealed class RestoreWatch(ElasticsearchClient client, IClock clock, IProgress<StageProgress> progress)
 {
     /// <summary>
-    /// A copy must be idle for this many looks, because it is also without a node between two attempts.
+    /// The number of polls without activity after which a shard copy counts as stuck. One poll is not enough, because a copy is also
+    /// unassigned between two allocation attempts.
     /// </summary>
     private const int IdleLooks = 5;
 
@@ -18,15 +19,15 @@ public sealed class RestoreWatch(ElasticsearchClient client, IClock clock, IProg
 
     internal IClock Clock => clock;
 
-    /// <exception cref="StageException">A shard cannot be restored, or nothing moves.</exception>
+    /// <exception cref="StageException">A shard cannot be restored, or the restore has stalled.</exception>
     public async Task PrimariesAsync(IEnumerable<string> indices, CancellationToken cancellation)
     {
         var why = await WaitAsync([.. indices], primary: true, cancellation);
         if (why is not null)
-            throw new StageException(why, $"remove the cause and what is left of that index, then {Advice.Again}");
+            throw new StageException(why, $"fix the cause and delete the partly restored index, then {Advice.Again}");
     }
 
-    /// <returns>Why a replica has no node; null when all have started.</returns>
+    /// <returns>The reason why a replica is unassigned, or null if all replicas have started.</returns>
     public Task<string?> ReplicasAsync(IEnumerable<string> indices, CancellationToken cancellation) =>
         WaitAsync([.. indices], primary: false, cancellation);
 
@@ -44,7 +45,7 @@ public sealed class RestoreWatch(ElasticsearchClient client, IClock clock, IProg
             var waiting = copies.Find(copy => !copy.Serves);
             if (waiting is null) return null;
 
-            // Other indices count too, because their recoveries may be what these wait for.
+            // Recoveries of other indices also count as progress, because the restored shards may be queued behind them.
             var recoveries = await client.RecoveriesAsync(cancellation);
             var served = copies.Count(copy => copy.Serves);
             var hasMoved = wait.NoteWork((served, recoveries.Sum(each => each.BytesRecovered + each.TranslogOpsRecovered)));
@@ -52,7 +53,7 @@ public sealed class RestoreWatch(ElasticsearchClient client, IClock clock, IProg
             var started = $"{served} of {copies.Count} started";
             var step = new StageProgress(kind, activity, (double)served / copies.Count, started);
             progress.Report(WithBytes(step, meter, copies.Count, served, [.. recoveries.Where(each => indices.Contains(each.Index))]));
-            where = $"{started}, and {waiting.ShardName} has not";
+            where = $"{served} of {copies.Count} {kind} have started, and {waiting.ShardName} is still waiting";
 
             var isBusy = recoveries.Count > 0 || all.Any(copy => copy.State is ShardState.Initializing or ShardState.Relocating);
             idleLooks = hasMoved || isBusy ? 0 : idleLooks + 1;
@@ -60,16 +61,19 @@ public sealed class RestoreWatch(ElasticsearchClient client, IClock clock, IProg
             {
                 var subject = primary ? "Shard" : "A replica of";
                 var why = await client.WhyUnassignedAsync(waiting, cancellation);
-                return $"{subject} {waiting.ShardName} starts on no node: {why}";
+                return $"{subject} {waiting.ShardName} cannot start on any node: {why}";
             }
         }
 
         throw new StageException(
-            $"The restore has not moved for {StallLimit.TotalMinutes:0} min: {where}.",
-            $"{Advice.Status} shows disks and shards; then {Advice.Again}");
+            $"The restore has made no progress for {StallLimit.TotalMinutes:0} min: {where}.",
+            $"check the disks and shards with {Advice.Status}; then {Advice.Again}");
     }
 
-    /// <summary>Elasticsearch tells only the sizes of the copies that are on their way, so the others are taken to be like them.</summary>
+    /// <summary>
+    /// Adds estimated bytes to the progress. Elasticsearch only reports the sizes of recovering shards, so the other shards are assumed to
+    /// have the same average size.
+    /// </summary>
     private static StageProgress WithBytes(StageProgress step, CopyMeter meter, int copies, int served, List<RunningRecovery> running)
     {
         var usual = running.Count == 0 ? 0 : running.Sum(each => each.Bytes) / running.Count;

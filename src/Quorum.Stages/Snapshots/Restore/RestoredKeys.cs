@@ -6,17 +6,17 @@ using Quorum.Secrets;
 namespace Quorum.Snapshots.Restore;
 
 /// <summary>
-/// A restore of the security feature brings back the snapshot's API keys, even those that were ended since, and drops
-/// younger keys. This class ends the revived keys again and names the dropped ones. It handles the keys that others
-/// made. <see cref="AccountKeys"/> looks after Quorum's own.
+/// Corrects API keys after a restore of the security feature. Such a restore revives keys that were invalidated after the snapshot, and
+/// removes newer keys. This class invalidates the revived keys again and reports the removed keys. Quorum's own keys are handled by
+/// <see cref="AccountKeys"/> instead.
 /// </summary>
 internal sealed class RestoredKeys(ElasticsearchClient superuser, DateTimeOffset now)
 {
     private IReadOnlyList<ApiKeyInfo> _before = [];
     private string[]? _working;
 
-    /// <summary>Notes which keys work. Call it before the restore.</summary>
-    /// <returns>Their ids, for a run that continues this one.</returns>
+    /// <summary>Records which API keys are valid. Call this method before the restore.</summary>
+    /// <returns>The ids of the valid keys, which a resumed run needs.</returns>
     public async Task<string[]> NoteAsync(CancellationToken cancellation)
     {
         _before = await OthersKeysAsync(cancellation);
@@ -24,7 +24,7 @@ internal sealed class RestoredKeys(ElasticsearchClient superuser, DateTimeOffset
         return _working;
     }
 
-    /// <summary>Ends the revived keys. Call it after the restore, while the snapshot's users are still there.</summary>
+    /// <summary>Invalidates the revived keys. Call this method after the restore, while the snapshot's users still exist.</summary>
     /// <param name="recorded">What <see cref="NoteAsync"/> returned, in this run or in an interrupted one.</param>
     /// <param name="isOfThisCluster">False when another cluster took the snapshot.</param>
     /// <returns>Warnings.</returns>
@@ -35,8 +35,8 @@ internal sealed class RestoredKeys(ElasticsearchClient superuser, DateTimeOffset
         var working = (await OthersKeysAsync(cancellation)).Where(key => key.WorksAt(now)).ToList();
         var revived = working.FindAll(key => worked?.Contains(key.Id) != true);
 
-        // The cluster forgets an ended key after a week, so any key of its own past that did not work a moment ago had
-        // ended.
+        // Elasticsearch deletes invalidated keys after a week. If a key from this cluster's own snapshot was not valid just before the
+        // restore, it must therefore have been invalidated.
         var knowsAll = isOfThisCluster && worked is not null;
         var ended = knowsAll ? revived : await SurelyEndedAsync(revived, cancellation);
         await superuser.InvalidateApiKeysAsync(ended.ConvertAll(key => key.Id), cancellation);
@@ -44,9 +44,9 @@ internal sealed class RestoredKeys(ElasticsearchClient superuser, DateTimeOffset
         var lost = (worked ?? []).Except(working.Select(key => key.Id));
         var warnings = new List<string>();
         Warn("the snapshot lacks these API keys, so they no longer work", lost.Select(NameOfLost));
-        Warn("these API keys came back with the snapshot, and were ended", ended.Select(NameOf));
+        Warn("these API keys were revived by the restore, so Quorum has invalidated them", ended.Select(NameOf));
         Warn(
-            "these API keys came with the snapshot and work; invalidate any that had been ended",
+            "these API keys were restored and are valid; invalidate any that were revoked after the snapshot",
             revived.Except(ended).Select(NameOf));
         return warnings;
 

@@ -9,8 +9,8 @@ using Quorum.Secrets;
 namespace Quorum.Snapshots.Restore;
 
 /// <summary>
-/// A restore of the security feature brings back the snapshot's users and passwords, including the superuser's.
-/// This class makes the logins in SSM work again, and removes Quorum's users that were retired since.
+/// Makes the logins in SSM work again after a restore of the security feature, which reverts all users and passwords, including the
+/// superuser's. Also deletes the Quorum users that were retired after the snapshot.
 /// </summary>
 internal sealed class RestoredLogins(
     SecretStore store,
@@ -29,31 +29,29 @@ internal sealed class RestoredLogins(
     private JsonObject _roles = [];
 
     /// <summary>
-    /// The parameter where a person puts the superuser's password of the snapshot's day. The bastion may read it there.
+    /// The SSM parameter in which the user supplies the superuser's password from the time of the snapshot. The bastion has permission to
+    /// read this parameter.
     /// </summary>
     private string Former => names.UserPassword("elastic-of-snapshot");
 
     private Remedy StoreIt =>
-        $"copy that day's elastic-password parameter (aws ssm get-parameter-history) to the SecureString {Former}, "
-        + $"then {Advice.Again}";
+        $"find the elastic-password value from the time of the snapshot (aws ssm get-parameter-history), "
+        + $"store it in the SecureString {Former}, then {Advice.Again}";
 
-    /// <exception cref="StageException">
-    /// Neither the rescue login nor the superuser's password of the snapshot's day is at hand.
-    /// </exception>
+    /// <exception cref="StageException">Neither the rescue login nor the superuser's password from the time of the snapshot is
+    /// available.</exception>
     public async Task RequireWayBackInAsync(CancellationToken cancellation)
     {
         if (await WorkingRescueAsync(cancellation) is not null) return;
 
         if (await store.ReadAsync(Former, cancellation) is null)
             throw new StageException(
-                "The snapshot may have another password for elastic, which would lock everybody out. "
+                "The snapshot may have a different password for the user elastic, so restoring it could lock everybody out. "
                     + "Nothing was changed.",
-                $"{Advice.Deploy} gives the nodes a login that no restore changes\nor {StoreIt}");
+                $"give the nodes a rescue login, which a restore does not change: {Advice.Deploy}\nor {StoreIt}");
     }
 
-    /// <summary>
-    /// Notes Quorum's users and roles before the restore, because they may be younger than the snapshot.
-    /// </summary>
+    /// <summary>Remembers Quorum's users and roles before the restore, because they may be newer than the snapshot.</summary>
     public async Task NoteAsync(CancellationToken cancellation)
     {
         if (await IsIndexAwayAsync(cancellation)) return;
@@ -75,8 +73,8 @@ internal sealed class RestoredLogins(
     }
 
     /// <summary>
-    /// Gives the superuser its present password, once the security index has started. It does so even when that
-    /// password works: a node may only have it in its cache, while the index holds a retired one.
+    /// Resets the superuser to its current password once the security index has started. The reset is needed even if the password works,
+    /// because a node may have cached it while the index contains an old password.
     /// </summary>
     public async Task RegainAsync(CancellationToken cancellation)
     {
@@ -87,7 +85,7 @@ internal sealed class RestoredLogins(
         ElasticsearchClient?[] clients = [await RescueAsync(cancellation), _admin, former];
 
         var present = new SecretInBody(superuser.PasswordParameter, superuser.Password);
-        var wait = new Wait("the restored users to be in force", Limit, Pause, clock);
+        var wait = new Wait("the restored users to take effect", Limit, Pause, clock);
         await foreach (var _ in wait.LooksAsync(cancellation))
         {
             foreach (var client in clients.OfType<ElasticsearchClient>())
@@ -95,12 +93,12 @@ internal sealed class RestoredLogins(
         }
 
         throw new StageException(
-            "The restored users are in force, and no password of elastic that SSM has is accepted.",
-            $"{StoreIt}\nif it is lost, elasticsearch-reset-password -u elastic on a node gives one to store there");
+            "The users were restored, but Elasticsearch now rejects every password that SSM has for the user elastic.",
+            $"{StoreIt}\nif that password is lost, store a new one that you create on a node with elasticsearch-reset-password -u elastic");
     }
 
     /// <param name="isOfThisCluster">False when another cluster took the snapshot.</param>
-    /// <param name="isOlderThanSnapshot">Tells that of a parameter.</param>
+    /// <param name="isOlderThanSnapshot">Returns true if an SSM parameter was last changed before the snapshot.</param>
     /// <returns>Warnings.</returns>
     public async Task<IReadOnlyList<string>> PutBackAsync(
         bool isOfThisCluster, Func<string, Task<bool>> isOlderThanSnapshot, CancellationToken cancellation)
@@ -112,18 +110,18 @@ internal sealed class RestoredLogins(
 
         var warnings = new List<string>();
         var people = isOfThisCluster ? await PeopleAsync(isOlderThanSnapshot, cancellation) : [];
-        if (people.Count > 0) warnings.Add($"these people have the password of the snapshot's day: {Words.List(people)}");
+        if (people.Count > 0) warnings.Add($"these people now have their password from the time of the snapshot: {Words.List(people)}");
 
         var lacking = await PutBackUsersAsync(accounts.Keys, people, cancellation);
         if (lacking.Count > 0)
-            warnings.Add($"the snapshot lacks the users {Words.List(lacking)}: repeat the command that made each");
-
-        // An account that still exists has a password in SSM, and has lost only its login's parameter.
+            warnings.Add($"the snapshot lacks the users {Words.List(lacking)}: repeat the commands that created them");
+        // Keep the accounts that still exist. They have a password in SSM and have only lost their login parameter.
         var left = (await accounts.ListAsync(cancellation)).Select(account => account.Name).ToList();
         foreach (var stranger in strangers.ExceptBy(left, account => account.Name))
             warnings.Add(await SettleAsync(accounts, stranger, isOfThisCluster, cancellation));
 
-        // Disabled accounts were not noted if the security index was lost, or if an earlier run had restored it.
+        // Disable accounts again according to SSM. Their state could not be read before the restore if the security index was lost, or if
+        // an earlier run had already restored it.
         foreach (var disabled in left.Where(account => published.Contains(names.Disabled(account))))
             await accounts.DisableAsync(disabled, cancellation);
 
@@ -131,10 +129,8 @@ internal sealed class RestoredLogins(
         return [.. warnings, .. accounts.Keys.Warnings];
     }
 
-    /// <summary>
-    /// Decides about a login that the snapshot has and SSM lacks. Its password of that day no longer works.
-    /// </summary>
-    /// <returns>A sentence that says what became of the login.</returns>
+    /// <summary>Handles a login that is in the snapshot but not in SSM. The login is removed or gets a new password.</summary>
+    /// <returns>A message that reports what happened to the login.</returns>
     private static async Task<string> SettleAsync(
         ClusterAccounts accounts, Account stranger, bool isOfThisCluster, CancellationToken cancellation)
     {
@@ -142,18 +138,18 @@ internal sealed class RestoredLogins(
         {
             await accounts.RemoveAsync(stranger.Name, cancellation);
             var fate = isOfThisCluster ? "removed" : "disabled";
-            return $"the login {stranger.Name} was not brought back: it had been {fate}";
+            return $"the login {stranger.Name} was not restored, because it had been {fate}";
         }
 
-        // This cluster's users.yml may not declare it. If it does, it adopts the login.
+        // Mark the login as undeclared, because this cluster's users.yml might not list it. If the file does, it adopts the login.
         await accounts.EnsurePasswordAsync(stranger with { Declared = false }, cancellation);
         var secrets = stranger.Key is { IsWanted: true } ? "password and API key" : "password";
-        return $"{stranger.Name} came from another cluster, with its rights and a new {secrets}: {stranger.Command}";
+        return $"the login {stranger.Name} was restored from another cluster, with its permissions and a new {secrets}: {stranger.Command}";
     }
 
     /// <summary>
-    /// Returns the restored users whose password may be one that they chose. SSM has only their first one, which others
-    /// have seen. It is put back only if the login was rotated or made anew since.
+    /// Returns the restored users who keep the snapshot's password, because they may have chosen it themselves. SSM has only their initial
+    /// password, which others have seen. That password is only applied if the login was rotated or recreated after the snapshot.
     /// </summary>
     private async Task<List<string>> PeopleAsync(Func<string, Task<bool>> isOlderThanSnapshot, CancellationToken cancellation)
     {
@@ -168,15 +164,13 @@ internal sealed class RestoredLogins(
     }
 
     /// <param name="people">These users keep the snapshot's password.</param>
-    /// <returns>
-    /// The users that have a password in SSM and are missing in the cluster. They can be missing because an interrupted
-    /// run forgets what it noted.
-    /// </returns>
+    /// <returns>The users that have a password in SSM but are missing in the cluster. This happens after an interruption, because the list
+    /// of users from before the restore is kept only in memory.</returns>
     private async Task<IReadOnlyList<string>> PutBackUsersAsync(AccountKeys keys, List<string> people, CancellationToken cancellation)
     {
         await PutBackRolesAsync(cancellation);
 
-        // Each login has two users that take turns, and the snapshot may have the other one.
+        // Each login alternates between two users, and the snapshot may contain the user that is now inactive.
         var users = _users.Concat(await OursAsync(cancellation)).ToList();
         var withTwins = users.Concat(users.Select(TwinOf)).DistinctBy(user => user.Username);
 

@@ -2,15 +2,14 @@ using System.Text.RegularExpressions;
 
 namespace Quorum.Snapshots.Restore;
 
-/// <summary>Where snapshots are, as a person types it: <c>BUCKET/FOLDER/@REGION</c>, or a cluster's name.</summary>
+/// <summary>A snapshot location as the user types it: <c>BUCKET/FOLDER/@REGION</c>, or a cluster's name.</summary>
 /// <param name="Name">A bucket or a cluster. Null means this cluster's own bucket.</param>
-/// <param name="Folder">It has no slash at either end, and is empty for the top of the bucket.</param>
+/// <param name="Folder">The folder without leading or trailing slashes. It is empty for the root of the bucket.</param>
 internal sealed partial record SourcePlace(string? Name, string Folder, string? Region)
 {
     public const string Expected = "a cluster's name, a bucket with its folder and region, "
-        + "e.g. my-backups/prod/@eu-west-1, or a folder of our own bucket, e.g. moved/";
-
-    /// <returns>Null when the text has another form.</returns>
+        + "e.g. my-backups/prod/@eu-west-1, or a folder in this cluster's own bucket, e.g. moved/";
+    /// <returns>Null if the text is not a valid location.</returns>
     public static SourcePlace? Parse(string text)
     {
         var match = Form().Match(text);

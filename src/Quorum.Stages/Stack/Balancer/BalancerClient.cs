@@ -7,7 +7,7 @@ using static Quorum.Clients.Aws.QueryCall;
 
 namespace Quorum.Stack.Balancer;
 
-/// <param name="Zones">The zone of each of its subnets, by the subnet's id.</param>
+/// <param name="Zones">The zone of each of the load balancer's subnets, by subnet id.</param>
 internal sealed record FoundBalancer(string Arn, IReadOnlyDictionary<string, string> Zones);
 
 /// <summary>Reads and sets a load balancer's subnets. <see cref="AwsFailures"/> classifies each failure.</summary>
@@ -39,7 +39,7 @@ internal sealed class BalancerClient(
     /// <summary>Returns the ids of the VPC endpoints that are connected to an endpoint service.</summary>
     public async Task<List<string>> EndpointsOfAsync(string serviceId)
     {
-        // One page has 1000 of them, and the first is enough to keep a subnet.
+        // The first page of 1000 is enough, because a single connected endpoint already prevents the removal of a subnet.
         var request = new DescribeVpcEndpointConnectionsRequest { Filters = [new("service-id", [serviceId])] };
         var answer = await AwsFailures.Classify(
             "ec2:DescribeVpcEndpointConnections", () => ec2.DescribeVpcEndpointConnectionsAsync(request, cancellation), cancellation);

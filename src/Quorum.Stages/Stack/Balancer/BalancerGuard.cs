@@ -26,12 +26,12 @@ internal static class BalancerGuard
             .FirstOrDefault(service => service.Texts("networkLoadBalancerArns").Any(arn => arn.Contains(inArn, StringComparison.Ordinal)));
     }
 
-    /// <summary>Its consent does not count in a parameter file.</summary>
+    /// <summary>Returns true if this guard caused the refusal. It cannot be overridden from a parameter file.</summary>
     public static bool HasStopped(StageException refusal) => refusal.Message.Contains(Stopped, StringComparison.Ordinal);
 
     /// <summary>
-    /// Adds the replacement that a comparison of two graphs does not show. <see cref="FormerSubnets"/> changes a zone in place, so
-    /// only another subnet in the same zone replaces the balancer.
+    /// Marks the load balancer as replaced if a subnet is swapped for another in the same zone. Comparing two resource graphs does not show
+    /// this. A change of zone is no replacement, because <see cref="FormerSubnets"/> applies it in place.
     /// </summary>
     public static StackPlan WithReplacement(StackPlan plan, ResourceGraph before, InfraConfig wanted)
     {
@@ -56,14 +56,15 @@ internal static class BalancerGuard
         if (ServiceIn(stack) is { } service)
             throw new StageException(
                 $"{Stopped}, which AWS does not delete while the endpoint service {service.Id} uses it. All clients would be cut off.",
-                $"undo the change of its subnets, in the settings or in the account, then {Advice.Again}\n"
-                    + "to replace it, first delete the endpoints, and deploy the former settings without endpointPrincipals");
-
-        // When the whole cluster moves to another VPC, the drift guard asks for that.
+                $"undo the change to the load balancer's subnets, in the settings or in the account, then {Advice.Again}\n"
+                    + "to replace the load balancer, first delete the VPC endpoints, "
+                    + "and deploy the previous settings without \"endpointPrincipals\"");
+        // If the entire cluster moves to another VPC, the drift guard already requires confirmation.
         if (replaced.Contains("sg-slots") || consent.AllowsThisRun(Name)) return;
 
         throw new StageException(
-            $"{Stopped}, which usually means that its subnets differ from the settings. No client could connect until the new one runs.",
-            $"if you mean it: {consent.Allowing([Name])}");
+            $"{Stopped}, which usually means that its subnets differ from the settings. "
+                + "No client could connect until the new load balancer is running.",
+            $"if you intend to replace it: {consent.Allowing([Name])}");
     }
 }

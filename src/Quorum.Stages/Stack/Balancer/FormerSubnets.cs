@@ -10,10 +10,10 @@ using Quorum.Stack.Graph;
 namespace Quorum.Stack.Balancer;
 
 /// <summary>
-/// Takes the load balancer out of a former zone. The provider would replace the balancer for that, although AWS can do it in
-/// place. So a first update keeps the subnet, Quorum removes it from the balancer, and a second update deletes it.
+/// Removes the load balancer from a zone that the cluster is leaving. Pulumi's provider would replace the balancer, although AWS can change
+/// it in place. A first update therefore keeps the subnet, Quorum detaches it, and a second update deletes it.
 /// </summary>
-/// <param name="settings">What the stack is to have in the end.</param>
+/// <param name="settings">The settings that apply after both updates.</param>
 internal sealed class FormerSubnets(ClusterStack stack, QuorumSettings settings, CancellationToken cancellation)
 {
     private static readonly TimeSpan RemovalLimit = TimeSpan.FromMinutes(10);
@@ -42,7 +42,9 @@ internal sealed class FormerSubnets(ClusterStack stack, QuorumSettings settings,
 
     private BalancerClient Client => new(stack.Clients.Signed, stack.Clients.SignedForAChange, stack.Clients.Ec2, cancellation);
 
-    /// <summary>AWS is asked only when the stack's balancer has a subnet that the settings give up.</summary>
+    /// <summary>
+    /// Finds the subnets to remove. Queries AWS only if the stack's balancer has a subnet that the settings no longer use.
+    /// </summary>
     public static async Task<FormerSubnets> ReadAsync(ClusterStack stack, QuorumSettings settings, CancellationToken cancellation)
     {
         var former = new FormerSubnets(stack, settings, cancellation);
@@ -51,22 +53,25 @@ internal sealed class FormerSubnets(ClusterStack stack, QuorumSettings settings,
         return former;
     }
 
-    /// <summary>Removes the subnets from the balancer and from its state. An unused subnet does no harm, so a failure only warns.</summary>
-    /// <returns>True when the second update is due.</returns>
+    /// <summary>
+    /// Removes the subnets from the load balancer and its Pulumi state. A failure is only a warning, because an unused subnet does no harm.
+    /// </summary>
+    /// <returns>True if the subnets were removed, so that the second update must run.</returns>
     public async Task<bool> TryRemoveAsync(IClock clock)
     {
         if (!CanBeRemoved) return false;
 
-        stack.Log.Tell(BalancerGuard.Name, "leaving the former zone", Words.List(_leaving));
-
-        // After a kill, the note makes the next run refresh the balancer.
+        stack.Log.Tell(BalancerGuard.Name, "leaving the previous zone", Words.List(_leaving));
+        // If this process is killed, the repair note makes the next run refresh the load balancer.
         await stack.NoteForRepairAsync([], [_balancer!.Urn], cancellation);
         _obstacle = await AwsFailures.OrElse(Failed, () => RemoveAsync(clock));
         await new SavedRefresh(stack, cancellation).SettleAsync(adopted: []);
         return _obstacle is null;
     }
 
-    /// <summary>Adds what the engine does not see: the change of the balancer, or a warning that it cannot be made.</summary>
+    /// <summary>
+    /// Adds the load balancer's subnet change to the plan, because Pulumi does not see it. Adds a warning instead if the change is blocked.
+    /// </summary>
     public StackPlan AddTo(StackPlan plan)
     {
         if (_balancer is null || _leaving is []) return plan;
@@ -83,10 +88,10 @@ internal sealed class FormerSubnets(ClusterStack stack, QuorumSettings settings,
 
     private string Warn()
     {
-        var warning = $"the load balancer keeps the subnet {Words.List(_leaving)} of the former zone, because {_obstacle}. "
+        var warning = $"the load balancer keeps the subnet {Words.List(_leaving)} of the previous zone, because {_obstacle}. "
             + $"Each deployment tries again; see {Advice.Docs("zone-lost")}";
 
-        // The update after a drain has no outcome of its own to show this.
+        // Log the warning too, because the stack update that follows a drain prints no summary of its own.
         stack.Log.Warn(warning);
         return warning;
     }
@@ -106,13 +111,13 @@ internal sealed class FormerSubnets(ClusterStack stack, QuorumSettings settings,
     /// <returns>What prevents the removal, or null.</returns>
     private async Task<string?> CompareWithAwsAsync()
     {
-        // A balancer has one subnet in a zone, so it cannot keep one whose successor is in the same zone.
+        // A load balancer has only one subnet per zone, so it cannot keep an old subnet whose replacement is in the same zone.
         var found = await FindAsync();
         _leaving = [.. _leaving.Where(id => found?.Zones.GetValueOrDefault(id) is { } zone && !settings.Infra.Zones.Contains(zone))];
         if (_leaving is [] || BalancerGuard.ServiceIn(stack.State.Graph)?.Id is not { } service) return null;
 
         var endpoints = await Client.EndpointsOfAsync(service);
-        return endpoints is [] ? null : $"AWS removes no subnet while VPC endpoints are connected ({Words.List(endpoints)})";
+        return endpoints is [] ? null : $"AWS cannot remove a subnet while VPC endpoints are connected ({Words.List(endpoints)})";
     }
 
     /// <inheritdoc cref="CompareWithAwsAsync"/>
@@ -120,7 +125,7 @@ internal sealed class FormerSubnets(ClusterStack stack, QuorumSettings settings,
     {
         if (await FindAsync() is { } found) await Client.SetSubnetsAsync(found.Arn, found.Zones.Keys.Except(_leaving));
 
-        var wait = new Wait("the load balancer to leave the former zone", RemovalLimit, Pauses, clock);
+        var wait = new Wait("the load balancer to leave the previous zone", RemovalLimit, Pauses, clock);
         return await wait.UntilAsync(HasLeftAsync, cancellation) ? null : $"AWS has not removed it within {Durations.Text(RemovalLimit)}";
 
         async Task<bool> HasLeftAsync() => await FindAsync() is not { } now || !_leaving.Any(now.Zones.ContainsKey);

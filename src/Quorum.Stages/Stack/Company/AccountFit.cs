@@ -8,15 +8,15 @@ using Quorum.Stack.Graph;
 
 namespace Quorum.Stack.Company;
 
-/// <summary>Something about the account with which the cluster would fail halfway.</summary>
+/// <summary>A problem in the AWS account that would make a deployment fail partway.</summary>
 /// <param name="Ask">What to change, or what to ask the account's owner for.</param>
-/// <param name="Name">With this name, <c>--allow</c> says that it was seen to in a way that Quorum cannot see.</param>
+/// <param name="Name">The <c>--allow</c> value that skips this check, for a fix that Quorum cannot detect.</param>
 internal sealed record Misfit(string Problem, string Ask, string? Name = null);
 
-/// <summary>Looks at the network, the key and the AMIs that others own, before a cluster first uses them.</summary>
+/// <summary>Checks an externally managed VPC, KMS key or AMI before a cluster first uses it.</summary>
 internal sealed class AccountFit(QuorumSettings settings, IAmazonEC2 ec2, Func<IAmazonKeyManagementService> kms)
 {
-    /// <exception cref="StageException">The cluster cannot work there. The message has every reason.</exception>
+    /// <exception cref="StageException">The cluster cannot work in this account. The message lists every reason.</exception>
     public async Task RequireAsync(ResourceGraph stack, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
         var misfits = new List<Misfit>();
@@ -33,7 +33,7 @@ internal sealed class AccountFit(QuorumSettings settings, IAmazonEC2 ec2, Func<I
         var problems = misfits.Select(misfit => $"{Environment.NewLine}  {misfit.Problem}");
         throw new StageException($"The cluster would not work in this account:{string.Concat(problems)}", remedy);
 
-        // A role that may not look, as that of a pull request's plan, may still do its work.
+        // Skip a check for which the role lacks read permissions, so that a role such as the pull request's can still do its work.
         List<Misfit> NotChecked(Exception refusal)
         {
             progress.Report(new("account", "not checked", Detail: refusal.Message));

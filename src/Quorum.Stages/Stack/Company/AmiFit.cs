@@ -13,18 +13,21 @@ internal static class AmiFit
         var id = config.AmiId;
         var answer = await ec2.DescribeImagesAsync(new() { Filters = [new("image-id", [id])], IncludeDeprecated = true }, cancellation);
         if (answer.Images is not [var image])
-            return [new($"this account has no {id} in {config.Region}", $"correct amiId, or have it shared with {config.AccountId}")];
+            return [new($"this account has no AMI {id} in {config.Region}", $"correct amiId, or have it shared with {config.AccountId}")];
 
         var misfits = new List<Misfit>();
         var needed = AmiLock.ArchitectureOf(config.AmiInstanceType);
         if (image.Architecture?.Value != needed)
-            misfits.Add(new($"{id} is for {image.Architecture}, and {config.AmiInstanceType} is not", $"set amiId to an AMI for {needed}"));
+        {
+            var problem = $"{id} is for {image.Architecture}, but instance type {config.AmiInstanceType} needs {needed}";
+            misfits.Add(new(problem, $"set \"amiId\" in InfraOptions to an AMI for {needed}"));
+        }
 
         var rootGiB = image.BlockDeviceMappings?.Find(device => device.DeviceName == Part.RootDevice)?.Ebs?.VolumeSize;
         if (rootGiB > Part.RootVolumeGiB)
         {
-            var problem = $"{id} needs a root volume of {rootGiB} GiB, and the launch templates give {Part.RootVolumeGiB}";
-            misfits.Add(new(problem, "ask for a smaller AMI, or enlarge the volume by a transformation in infra/", "root-volume"));
+            var problem = $"{id} needs a root volume of {rootGiB} GiB, but the launch templates specify {Part.RootVolumeGiB} GiB";
+            misfits.Add(new(problem, "ask for a smaller AMI, or enlarge the volume with a Pulumi transformation in infra/", "root-volume"));
         }
 
         var encrypted = (image.BlockDeviceMappings ?? []).Where(device => device.Ebs is { Encrypted: true, SnapshotId: not null });

@@ -8,9 +8,9 @@ using Quorum.Stack.Graph;
 
 namespace Quorum.Stack.Company;
 
-/// <summary>The inbound rules of the cluster's security groups that the stack does not declare. Quorum never removes one.</summary>
+/// <summary>The inbound rules of the cluster's security groups that the stack does not declare. Quorum never removes them.</summary>
 /// <param name="Dangers">For each rule that endangers the cluster: what it lets in, and the command that removes it.</param>
-/// <param name="Harmless">The number of the others.</param>
+/// <param name="Harmless">The number of undeclared rules that are not dangerous.</param>
 internal sealed record ForeignRules(IReadOnlyList<string> Dangers, int Harmless)
 {
     public const string Right = "ec2:DescribeSecurityGroupRules";
@@ -20,13 +20,13 @@ internal sealed record ForeignRules(IReadOnlyList<string> Dangers, int Harmless)
 
     private const int AllPorts = -1;
 
-    /// <summary>Fails as <see cref="AwsFailures.Classify"/> does.</summary>
+    /// <summary>Reads the undeclared rules. Errors are translated by <see cref="AwsFailures.Classify"/>.</summary>
     public static async Task<ForeignRules> ReadAsync(IAmazonEC2 ec2, ResourceGraph stack, CancellationToken cancellation)
     {
         var groups = stack.OfType(AwsTypes.SecurityGroup).Where(group => group.Id is not null).ToDictionary(group => group.Id!);
         if (groups.Count == 0) return new([], 0);
 
-        // Without MaxResults, EC2 answers in one page.
+        // Without MaxResults, EC2 returns all rules in one page.
         var request = new DescribeSecurityGroupRulesRequest { Filters = [new("group-id", [.. groups.Keys])] };
         var answer = await AwsFailures.Classify(Right, () => ec2.DescribeSecurityGroupRulesAsync(request, cancellation), cancellation);
 
@@ -36,7 +36,7 @@ internal sealed record ForeignRules(IReadOnlyList<string> Dangers, int Harmless)
         return new(dangers, foreign.Count - dangers.Count);
     }
 
-    /// <summary>Returns the dangers as warnings. A role that may not look gets none, and goes on.</summary>
+    /// <summary>Returns a warning for each dangerous rule, or no warnings if the role lacks permission to read the rules.</summary>
     public static Task<IReadOnlyList<string>> WarningsAsync(IAmazonEC2 ec2, ResourceGraph stack, CancellationToken cancellation) =>
         AwsFailures.OrElse(_ => [], async () => (await ReadAsync(ec2, stack, cancellation)).Dangers);
 
@@ -48,7 +48,7 @@ internal sealed record ForeignRules(IReadOnlyList<string> Dangers, int Harmless)
         if (!isWide && !(group == "sg-slots" && coversTransport)) return null;
 
         var ports = protocol == "-1" ? "all ports" : from == to ? $"port {from}" : $"ports {from} to {to}";
-        return $"{group} lets {source} in on {ports}, which Quorum did not allow. To close it: "
+        return $"security group {group} allows traffic from {source} on {ports}, by a rule that Quorum did not create. To remove the rule: "
             + $"aws ec2 revoke-security-group-ingress --group-id {rule.GroupId} --security-group-rule-ids {rule.SecurityGroupRuleId}";
     }
 

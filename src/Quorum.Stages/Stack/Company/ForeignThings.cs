@@ -10,11 +10,13 @@ using Quorum.Stack.Graph;
 
 namespace Quorum.Stack.Company;
 
-/// <summary>Finds what others have put into the ECS cluster and the private zone, and would lose with them.</summary>
+/// <summary>Finds resources that others have added to the ECS cluster or the private hosted zone, and would lose on Destroy.</summary>
 internal sealed class ForeignThings(
     IAmazonECS ecs, Func<string, HttpClient> signed, InfraConfig config, ResourceGraph stack, CancellationToken cancellation)
 {
-    /// <summary>A service of Quorum runs the task family that is named after the cluster and the service.</summary>
+    /// <summary>
+    /// Returns true for a service of Quorum, which is recognized by a task family named after the cluster and the service.
+    /// </summary>
     public static bool IsOurs(Service service, string cluster)
     {
         var name = service.ServiceName;
@@ -24,7 +26,7 @@ internal sealed class ForeignThings(
         return SlotSpec.IsName(name) && family == SlotSpec.AwsName(cluster, name);
     }
 
-    /// <returns>A phrase for each thing, and for each place that could not be read.</returns>
+    /// <returns>A description of each resource, and of each location that could not be read.</returns>
     public async Task<List<string>> FindAsync()
     {
         var found = await OrUnreadAsync("the ECS cluster", ServicesAsync);
@@ -37,7 +39,7 @@ internal sealed class ForeignThings(
     }
 
     private Task<List<string>> OrUnreadAsync(string place, Func<Task<List<string>>> find) => AwsFailures.OrElse(
-        unread => [$"whatever others have in {place}, which could not be read ({unread.Message})"],
+        unread => [$"anything that others have added to {place}, which could not be read ({unread.Message})"],
         () => AwsFailures.Classify(place, find, cancellation));
 
     private async Task<List<string>> ServicesAsync()
@@ -50,14 +52,14 @@ internal sealed class ForeignThings(
     {
         var own = stack.Named("vpc")?.Id ?? stack.Named("sg-slots")?.Text("vpcId") ?? config.VpcId;
         var vpcs = await zone.VpcsAsync();
-        return vpcs.Except([own]).Select(id => $"the zone's association with {id}");
+        return vpcs.Except([own]).Select(id => $"the hosted zone's association with {id}");
     }
 
     private async Task<IEnumerable<string>> RecordsAsync(HostedZone zone)
     {
         var names = await zone.NamesAsync();
 
-        // A slot writes its own name, which stays after the slot has left.
+        // Ignore slot names. Each slot writes its own DNS record, which remains after the slot is removed.
         var declared = stack.OfType(AwsTypes.Record).Select(record => record.Text("name") ?? "").Append(config.DnsZone);
         return names.Except(declared).Where(name => !SlotSpec.IsName(name.Split('.')[0])).Select(name => $"the DNS name {name}");
     }

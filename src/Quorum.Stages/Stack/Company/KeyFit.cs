@@ -8,40 +8,47 @@ using Quorum.Infra.Rights;
 
 namespace Quorum.Stack.Company;
 
-/// <summary>Checks that the keys which others own admit those who use them.</summary>
+/// <summary>Checks that externally managed KMS keys allow access to the roles and services that need them.</summary>
 internal sealed class KeyFit(InfraConfig config, Func<IAmazonKeyManagementService> kms, CancellationToken cancellation)
 {
     private const string Name = "key-policy", OfAws = "alias/aws/ebs";
-    private const string NoLaunch = "Auto Scaling, so each new instance would end at its launch";
+    private const string NoLaunch = "Auto Scaling, so each new instance would be terminated at launch";
 
     private string AskForAutoScaling => $"ask the key's owner to let {config.AutoScalingRole} use it, with kms:CreateGrant";
 
-    /// <summary>A key that cannot be read is a misfit too, because a running cluster would lose each slot with its instance.</summary>
+    /// <summary>
+    /// Checks the configured key. A key that cannot be inspected also counts as a problem, because with an unusable key no slot could
+    /// launch a replacement instance.
+    /// </summary>
     public async Task<List<Misfit>> OfGivenAsync(string key)
     {
         var problems = await OrUnreadAsync(key, async () =>
         {
             var policy = await PolicyOfAsync(key);
             var ofAutoScaling = await OfAutoScalingAsync(key, policy);
-            if (policy is null) return [.. ofAutoScaling, $"the rest of {key} cannot be checked: KMS shows no policy to another account"];
+            if (policy is null) return [.. ofAutoScaling, $"the policy of {key} cannot be checked, because another account owns the key"];
 
             var logs = KeyRights.Logs(config);
             var logGroup = config.Arn("logs", $"log-group:{config.LogGroup}");
             return
             [
                 .. ofAutoScaling,
-                .. Lacking(policy, logs, logs.Principal!.Value.Value, logGroup, $"{key} does not admit CloudWatch Logs"),
-                .. Lacking(policy, KeyRights.Roles(config), config.IamArn("role", "deploy"), null, $"{key} does not admit the roles"),
+                .. Lacking(policy, logs, logs.Principal!.Value.Value, logGroup, $"{key} cannot be used by CloudWatch Logs"),
+                .. Lacking(
+                    policy, KeyRights.Roles(config), config.IamArn("role", "deploy"), null, $"{key} cannot be used by the cluster's roles"),
             ];
         });
         if (problems.Count == 0) return [];
 
         var statementByLine = KeyRights.OfGivenKey(config, key).Replace("{\"Sid\"", $"{Environment.NewLine}    {{\"Sid\"");
-        problems.Add($"this policy has all that the cluster needs:{Environment.NewLine}  {statementByLine}");
-        return [new(string.Join($"{Environment.NewLine}  ", problems), "ask the key's owner for these statements", Name)];
+        problems.Add($"this key policy has everything that the cluster needs:{Environment.NewLine}  {statementByLine}");
+        return [new(string.Join($"{Environment.NewLine}  ", problems), "ask the key's owner to add these statements to its policy", Name)];
     }
 
-    /// <summary>Without <c>kmsKey</c>, no role of the cluster has a right on a key, so the key must admit all of them.</summary>
+    /// <summary>
+    /// Checks the account's default EBS key. Without <c>kmsKey</c>, the cluster's roles have no KMS permissions of their own, so the key
+    /// policy must grant them access.
+    /// </summary>
     public async Task<List<Misfit>> OfDefaultAsync(IAmazonEC2 ec2)
     {
         var usual = (await ec2.GetEbsDefaultKmsKeyIdAsync(new(), cancellation)).KmsKeyId;
@@ -52,11 +59,12 @@ internal sealed class KeyFit(InfraConfig config, Func<IAmazonKeyManagementServic
         if (policy is not null && KeyRights.AutoScaling(config).All(needed => policy.Lacks(needed, instance).Count == 0))
             return (await OfAutoScalingAsync(arn, policy)).ConvertAll(problem => new Misfit(problem, AskForAutoScaling, Name));
 
-        var problem = $"the account encrypts new volumes with {arn}, which the slots may not use";
-        return [new(problem, $"set kmsKey=own in InfraOptions; or set kmsKey={arn}, and {AskForAutoScaling}", Name)];
+        var problem = $"the account encrypts new volumes with {arn}, which the slots have no permission to use";
+        var fix = $"set \"kmsKey\": \"own\" in InfraOptions; or set \"kmsKey\": \"{arn}\" in InfraOptions, and {AskForAutoScaling}";
+        return [new(problem, fix, Name)];
     }
 
-    /// <summary>Auto Scaling decrypts the snapshot of an encrypted AMI at each launch, with the AMI's own key.</summary>
+    /// <summary>Checks the key of an encrypted AMI's snapshot, which Auto Scaling must use at each launch.</summary>
     public async Task<List<Misfit>> OfSnapshotAsync(IAmazonEC2 ec2, string snapshot)
     {
         var key = "KEY-OF-THE-AMI";
@@ -78,7 +86,7 @@ internal sealed class KeyFit(InfraConfig config, Func<IAmazonKeyManagementServic
     private async Task<List<string>> OfAutoScalingAsync(string key, WrittenKeyPolicy? policy)
     {
         var role = config.AutoScalingRole;
-        var refusal = $"{key} does not admit {NoLaunch}";
+        var refusal = $"{key} cannot be used by {NoLaunch}";
         List<string> problems = policy is null
             ? [refusal]
             : [.. KeyRights.AutoScaling(config).SelectMany(needed => Lacking(policy, needed, role, null, refusal))];
@@ -86,7 +94,9 @@ internal sealed class KeyFit(InfraConfig config, Func<IAmazonKeyManagementServic
     }
 
     private static string[] Lacking(WrittenKeyPolicy policy, Statement needed, string caller, string? logGroup, string refusal) =>
-        policy.Lacks(needed, caller, logGroup) is [_, ..] actions ? [$"{refusal}: it lacks {Words.List(actions)} of {needed.Because}"] : [];
+        policy.Lacks(needed, caller, logGroup) is [_, ..] actions
+            ? [$"{refusal}: the key policy lacks {Words.List(actions)} from the statement {needed.Because}"]
+            : [];
 
     private async Task<List<string>> OrUnreadAsync(string key, Func<Task<List<string>>> check)
     {
@@ -114,7 +124,7 @@ internal sealed class KeyFit(InfraConfig config, Func<IAmazonKeyManagementServic
 
     private bool IsOfAnotherAccount(string key) => key.Split(':') is ["arn", _, _, _, var account, ..] && account != config.AccountId;
 
-    /// <returns>Null for the key of another account, because KMS shows no policy to this one.</returns>
+    /// <returns>Null if another account owns the key, because KMS does not show key policies across accounts.</returns>
     private async Task<WrittenKeyPolicy?> PolicyOfAsync(string key) =>
         IsOfAnotherAccount(key) ? null : new((await kms().GetKeyPolicyAsync(key, "default", cancellation)).Policy);
 

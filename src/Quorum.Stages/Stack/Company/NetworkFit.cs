@@ -6,7 +6,7 @@ using Quorum.Infra;
 
 namespace Quorum.Stack.Company;
 
-/// <summary>Checks that the nodes could find each other by their private zone in a given VPC.</summary>
+/// <summary>Checks that nodes in an existing VPC can resolve each other's names in the cluster's private hosted zone.</summary>
 internal static class NetworkFit
 {
     private const string NoOptions = "default";
@@ -15,21 +15,23 @@ internal static class NetworkFit
 
     public static async Task<List<Misfit>> OfAsync(IAmazonEC2 ec2, InfraConfig config, CancellationToken cancellation)
     {
-        // The program's own lookup tells of a VPC that is missing.
+        // A missing VPC is ignored here, because the Pulumi program's own lookup reports it.
         var answer = await ec2.DescribeVpcsAsync(new() { VpcIds = [config.VpcId] }, cancellation);
         if (answer.Vpcs?.Find(each => each.VpcId == config.VpcId) is not { } vpc) return [];
 
         if (vpc.OwnerId != config.AccountId)
         {
-            var shared = $"{vpc.VpcId} is shared by the account {vpc.OwnerId}, and only its owner can give it a private zone";
-            return [new(shared, $"ask for a VPC of the account {config.AccountId}, or leave out vpcId and have the cluster's VPC peered")];
+            var shared = $"{vpc.VpcId} is shared by the account {vpc.OwnerId}, and only its owner can associate a private hosted zone";
+            var fix = $"ask for a VPC owned by the account {config.AccountId}, "
+                + "or remove \"vpcId\" from InfraOptions and have the cluster's own VPC peered";
+            return [new(shared, fix)];
         }
 
         var servers = await OwnServersAsync(ec2, vpc, cancellation);
         if (servers.Count == 0) return [];
 
-        var problem = $"{vpc.VpcId} has its own DNS servers ({Words.List(servers)}), which do not know the nodes' names";
-        return [new(problem, $"ask their owner to forward {config.DnsZone} to the Route 53 Resolver of this VPC", "own-dns")];
+        var problem = $"{vpc.VpcId} has its own DNS servers ({Words.List(servers)}), which cannot resolve the nodes' names";
+        return [new(problem, $"ask the DNS servers' owner to forward {config.DnsZone} to the Route 53 Resolver of this VPC", "own-dns")];
     }
 
     private static async Task<List<string>> OwnServersAsync(IAmazonEC2 ec2, Vpc vpc, CancellationToken cancellation)
@@ -47,7 +49,7 @@ internal static class NetworkFit
         return [.. servers.Except([.. AmazonsResolver, ResolverOf(vpc)])];
     }
 
-    /// <summary>Amazon's resolver also answers at the third address of the VPC's first block.</summary>
+    /// <summary>Returns the address of Amazon's resolver in the VPC, which is the base of the primary CIDR block plus two.</summary>
     private static string ResolverOf(Vpc vpc)
     {
         var address = IPNetwork.Parse(vpc.CidrBlock).BaseAddress.GetAddressBytes();

@@ -10,14 +10,14 @@ using Task = System.Threading.Tasks.Task;
 namespace Quorum.Stack.Company;
 
 /// <summary>
-/// Finds what others run in the cluster's VPC or in its group <c>clients</c>. A <c>Destroy</c> would take their NAT gateway, and then
-/// fail at their subnet or group.
+/// Finds other workloads in the cluster's VPC or its <c>clients</c> security group. <c>Destroy</c> would delete the NAT gateway that they
+/// use, and then fail to delete their subnet or security group.
 /// </summary>
 internal sealed class NetworkGuests(IAmazonEC2 ec2, ResourceGraph stack)
 {
     private const string Name = "others-in-the-network", Right = "ec2:DescribeNetworkInterfaces";
 
-    /// <exception cref="StageException">There are some, and nobody has allowed that.</exception>
+    /// <exception cref="StageException">Other workloads use the network, and the user has not overridden this check.</exception>
     public async Task RequireNoneAsync(Consent consent, CancellationToken cancellation)
     {
         if (consent.AllowsThisRun(Name)) return;
@@ -27,10 +27,10 @@ internal sealed class NetworkGuests(IAmazonEC2 ec2, ResourceGraph stack)
 
         var lines = string.Concat(guests.Select(each => $"{Environment.NewLine}  {each}"));
         throw new StageException(
-            "Nothing was deleted, because others use the cluster's network. They would lose their way out, and AWS would then "
+            "Nothing was deleted, because other workloads use the cluster's network. They would lose outbound access, and AWS would then "
                 + $"refuse to delete their subnet or security group:{lines}",
-            $"move them, then {Advice.Again}\n"
-                + $"to take down all that AWS allows: {consent.Allowing([Name])}");
+            $"move these workloads to another network, then {Advice.Again}\n"
+                + $"to delete as much as AWS allows anyway: {consent.Allowing([Name])}");
     }
 
     private async Task<List<string>> FindAsync(CancellationToken cancellation)
@@ -47,7 +47,7 @@ internal sealed class NetworkGuests(IAmazonEC2 ec2, ResourceGraph stack)
         return [.. (answer.NetworkInterfaces ?? []).Where(each => !IsOurs(each, ownGroups)).Select(Describe)];
     }
 
-    // A NAT gateway has no security group. Its interface's description ends with its id.
+    // A NAT gateway has no security group, so it is recognized by its id at the end of the interface's description.
     private bool IsOurs(NetworkInterface found, HashSet<string?> ownGroups) =>
         (found.Groups ?? []).Exists(group => ownGroups.Contains(group.GroupId))
         || stack.Resources.Any(resource => resource.Custom && resource.Id is { } id && id == found.Description?.Split(' ')[^1])
@@ -60,6 +60,6 @@ internal sealed class NetworkGuests(IAmazonEC2 ec2, ResourceGraph stack)
     private static string Describe(NetworkInterface found)
     {
         var user = found.Attachment?.InstanceId ?? found.Description;
-        return $"{found.NetworkInterfaceId} at {found.PrivateIpAddress}{(user is [_, ..] ? $", of {user}" : "")}";
+        return $"{found.NetworkInterfaceId} at {found.PrivateIpAddress}{(user is [_, ..] ? $", used by {user}" : "")}";
     }
 }

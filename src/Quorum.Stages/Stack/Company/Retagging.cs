@@ -8,12 +8,12 @@ using Quorum.Settings;
 
 namespace Quorum.Stack.Company;
 
-/// <summary>Gives the team's tags to what Quorum has made outside the stack before the tags were set.</summary>
+/// <summary>Applies the team's tags to the existing resources that Quorum has created outside the Pulumi stack.</summary>
 internal sealed class Retagging(AwsClients aws, QuorumSettings settings, CancellationToken cancellation)
 {
     private readonly TeamTags _tags = new(settings.Infra.Tags);
 
-    /// <returns>How many things were tagged.</returns>
+    /// <returns>The number of resources that were tagged.</returns>
     public Task<int> RunAsync() => AwsFailures.Explain(
         "The cluster's services, repositories and parameters could not be tagged",
         "ecr:TagResource, ecs:TagResource, ssm:AddTagsToResource",

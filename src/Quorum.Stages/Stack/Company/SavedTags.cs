@@ -7,12 +7,15 @@ using Quorum.Stack.Graph;
 
 namespace Quorum.Stack.Company;
 
-/// <summary>Finds the tags of others that an earlier release saved in the state with a refresh, so that they look like ours.</summary>
+/// <summary>Finds external tags that look like Quorum's own, because an earlier release's refresh saved them in the state.</summary>
 internal static class SavedTags
 {
     private static readonly Version FirstToSaveNone = new(1, 4, 0);
 
-    /// <summary>The plan removes such a tag wherever it is. So it does a former tag of the team, but that is on every resource.</summary>
+    /// <summary>
+    /// Returns the keys of undeclared tags that the plan would remove. A tag that is on every resource is excluded, because it is a team
+    /// tag that was removed from the settings.
+    /// </summary>
     public static List<string> OfOthers(ResourceGraph stack, StackPlan plan, InfraConfig config)
     {
         if (Version.TryParse(PulumiExport.Text(stack.Outputs, QuorumRelease.Output), out var last) && last >= FirstToSaveNone) return [];

@@ -9,8 +9,8 @@ using Quorum.Stack.Graph;
 namespace Quorum.Stack.Company;
 
 /// <summary>
-/// Previews an update that leaves alone what others have added. A tag whose key the stack has never set is somebody
-/// else's. The provider is told to ignore that key, and the stack remembers it.
+/// Previews an update that preserves what others have added. A tag is external if the stack has never set its key. The provider is
+/// configured to ignore such keys, and the stack remembers them.
 /// </summary>
 internal sealed class UpdatePreview(IStackEngine engine, ResourceGraph stack, InfraConfig declared, IProgress<StageProgress> progress)
 {
@@ -18,8 +18,8 @@ internal sealed class UpdatePreview(IStackEngine engine, ResourceGraph stack, In
     private InfraConfig? _config;
 
     /// <summary>
-    /// Pulumi refreshes with the provider of the last update, which would read a newly ignored tag and then remove it.
-    /// So the update that changes the list goes by the state alone.
+    /// False if this update adds ignored tags and must therefore skip the refresh. Pulumi refreshes with the previous update's provider
+    /// settings, so it would read a newly ignored tag into the state and then remove the tag.
     /// </summary>
     public bool MayRefresh => stack.Resources.Count == 0 || !_config!.IgnoreTags.Except(_tags.IgnoredBefore).Any();
 
@@ -33,7 +33,7 @@ internal sealed class UpdatePreview(IStackEngine engine, ResourceGraph stack, In
         var moving = Moving(plan.Steps).Except(_config.Moving).ToList();
         if (foreign.Count == 0 && moving.Count == 0) return plan;
 
-        if (foreign.Count > 0) progress.Report(new("tags of others", "kept", Detail: Words.List(foreign)));
+        if (foreign.Count > 0) progress.Report(new("tags added by others", "kept", Detail: Words.List(foreign)));
         _config = _config with { IgnoreTags = _tags.Ignored([.. _config.IgnoreTags, .. foreign]), Moving = [.. _config.Moving, .. moving] };
         await engine.ConfigureAsync(_config, cancellation);
         return await engine.PreviewAsync(refresh && MayRefresh, cancellation);
@@ -41,7 +41,10 @@ internal sealed class UpdatePreview(IStackEngine engine, ResourceGraph stack, In
 
     private InfraConfig Remembered() => declared with { IgnoreTags = _tags.Ignored(), Moving = [.. Moving([])] };
 
-    /// <summary>Returns the resources whose VPCs or image must not be ignored this time, because the old ones no longer fit.</summary>
+    /// <summary>
+    /// Returns the resources whose normally ignored inputs must be updated this time: the hosted zone if the VPC changes, and the bastion's
+    /// launch template if it needs an AMI for another architecture.
+    /// </summary>
     private IEnumerable<string> Moving(IReadOnlyList<PlannedStep> plan)
     {
         if (stack.Named(Discovery.ZoneName) is { } zone)

@@ -6,20 +6,20 @@ using Quorum.Infra.Rights;
 namespace Quorum.Stack.Company;
 
 /// <summary>
-/// A key's policy as its owner wrote it. It looks for statements that admit a caller, and does not decide as IAM would: it reads
-/// no denial, and only the conditions on the caller and on the log group.
+/// Searches a KMS key policy for statements that allow a caller. This is not a full IAM evaluation: Deny statements are ignored, and only
+/// conditions on the caller and the log group are evaluated.
 /// </summary>
 internal sealed class WrittenKeyPolicy(string json)
 {
     private readonly List<JsonNode> _allowing =
         [.. Items(JsonNode.Parse(json)!["Statement"]).Where(statement => $"{statement["Effect"]}" == "Allow")];
 
-    /// <summary>Returns the actions of a needed statement that no statement allows.</summary>
+    /// <summary>Returns the required actions that the key policy does not allow.</summary>
     /// <param name="caller">A role's ARN, or a service.</param>
     /// <param name="logGroup">The ARN of the log group that is encrypted, if any.</param>
     public List<string> Lacks(Statement needed, string caller, string? logGroup = null)
     {
-        // A statement for an account admits its roles, but not one that has no policy of ours.
+        // A statement for the account's root only covers roles to which Quorum also grants access in an IAM policy.
         string[] principals = needed.Principal?.Value.Split(':') is ["arn", _, _, _, var account, "root"]
             ? [caller, needed.Principal.Value.Value, account]
             : [caller];
@@ -47,7 +47,7 @@ internal sealed class WrittenKeyPolicy(string json)
     private static bool Covers(IEnumerable<JsonNode> patterns, string name) =>
         patterns.Any(pattern => FileSystemName.MatchesSimpleExpression($"{pattern}", name));
 
-    /// <summary>A policy may have a single value in the place of a list.</summary>
+    /// <summary>Returns a policy element as a list. A policy may contain a single value instead of an array.</summary>
     private static IEnumerable<JsonNode> Items(JsonNode? value) =>
         (value is JsonArray list ? [.. list] : new[] { value }).OfType<JsonNode>();
 }

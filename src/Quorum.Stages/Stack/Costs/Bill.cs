@@ -7,7 +7,7 @@ using Quorum.Stack.Graph;
 
 namespace Quorum.Stack.Costs;
 
-/// <summary>Says what a month of a graph costs, and how a change moves that.</summary>
+/// <summary>Formats the monthly cost of a resource graph, and the effect of a change on that cost.</summary>
 internal static class Bill
 {
     public static string Render(ResourceGraph graph, Prices prices)
@@ -43,7 +43,7 @@ internal static class Bill
             ? "an unknown amount"
             : Prices.SayChange(Sum(known, prices)) + Without(changes, prices);
         var totals = $"from {Total(oldItems, prices)} to {Total(newItems, prices)}";
-        text.Append($"In all: {sum}; {totals} in {prices.Region}.\n");
+        text.Append($"Total change: {sum}; {totals} in {prices.Region}.\n");
 
         var removesVolume = before.OfType("aws:ebs/volume:Volume").Any(volume => after.ByUrn(volume.Urn) is null);
         if (removesVolume) text.Append("The volume of a removed slot is billed until you delete it.\n");
@@ -57,7 +57,7 @@ internal static class Bill
         + (BilledItems.HasContainerInsights(graph) ? ", Container Insights.\n" : ".\n")
         + SnapshotNotes(StackSlots.Told(graph));
 
-    /// <summary>The price of snapshots depends on how much the data changes, which no graph knows.</summary>
+    /// <summary>Describes the snapshots without a price, because their cost depends on how much the data changes.</summary>
     private static string SnapshotNotes(InfraOutputs? cluster)
     {
         if (cluster?.Snapshots is not { } plan) return "";
@@ -69,7 +69,7 @@ internal static class Bill
         return notes + Describe($"Backups in {bucket.Name}", plan.Backup) + (bucket.Region == cluster.Region ? "" : transfer);
 
         static string Describe(string what, SnapshotSchedule schedule) =>
-            $"{what}: {TimeSpan.FromDays(30) / schedule.Every:0} a month, which store the data and its changes of {schedule.Days} days.\n";
+            $"{what}: {TimeSpan.FromDays(30) / schedule.Every:0} a month, which store the data plus {schedule.Days} days of changes.\n";
     }
 
     private static IEnumerable<BilledItem> Difference(IEnumerable<BilledItem> before, IEnumerable<BilledItem> after) =>
@@ -99,6 +99,6 @@ internal static class Bill
     private static string Without(IEnumerable<BilledItem> items, Prices prices)
     {
         var unknown = string.Join(", ", items.Where(item => item.Cost(prices) is null));
-        return unknown.Length > 0 ? $", without {unknown}" : "";
+        return unknown.Length > 0 ? $", not including {unknown}" : "";
     }
 }

@@ -2,11 +2,11 @@ using Quorum.Clients.Pricing;
 
 namespace Quorum.Stack.Costs;
 
-/// <param name="Parts">What one of it is made of.</param>
-/// <param name="IsMeasure">The name starts with a unit.</param>
+/// <param name="Parts">The priced products that make up one unit of the item.</param>
+/// <param name="IsMeasure">True if the name starts with a unit of measure, such as GiB.</param>
 internal sealed record BilledItem(string Name, int Count, IReadOnlyList<Product> Parts, bool IsMeasure = false)
 {
-    /// <summary>A month of one. Null when the price of a part is not known.</summary>
+    /// <summary>Returns the monthly price of one unit, or null if the price of any part is unknown.</summary>
     public decimal? Each(Prices prices) => Parts.Select(prices.Of).Aggregate((sum, price) => sum + price);
 
     public decimal? Cost(Prices prices) => Count * Each(prices);

@@ -9,12 +9,12 @@ using Quorum.Stack.Costs;
 
 namespace Quorum.Provisioning.Plan;
 
-/// <summary>What of the graph AWS bills, counted.</summary>
+/// <summary>Counts the billable items in a resource graph.</summary>
 public static partial class BilledItems
 {
     private const int FreeIops = 3000, FreeMiBs = 125, MetricsOfDetailedMonitoring = 7;
 
-    /// <summary>With the prices of the table for us-east-1.</summary>
+    /// <summary>Formats the monthly cost, using the built-in price table for us-east-1.</summary>
     public static string Render(ResourceGraph graph) => Bill.Render(graph, Prices.Table);
 
     internal static IReadOnlyList<BilledItem> Of(ResourceGraph graph)
@@ -32,8 +32,8 @@ public static partial class BilledItems
             .. types.CountBy(type => type).Select(type => new BilledItem(type.Key, type.Value, [Product.Instance(type.Key)])),
             KibanaTasks(graph),
             new("GiB of gp3 volumes", Over(0, "size") + (rootGiB ?? 0), [Product.VolumeGiB], IsMeasure: true),
-            new("IOPS over the free ones", Over(FreeIops, "iops"), [Product.VolumeIops], IsMeasure: true),
-            new("MiB/s over the free ones", Over(FreeMiBs, "throughput"), [Product.VolumeMiBs], IsMeasure: true),
+            new("IOPS above the gp3 baseline", Over(FreeIops, "iops"), [Product.VolumeIops], IsMeasure: true),
+            new("MiB/s above the gp3 baseline", Over(FreeMiBs, "throughput"), [Product.VolumeMiBs], IsMeasure: true),
             new("NAT gateway", Count("aws:ec2/natGateway:NatGateway"), [Product.NatGateway]),
             new("public address", Count("aws:ec2/eip:Eip"), [Product.PublicAddress]),
             new("load balancer", Count("aws:lb/loadBalancer:LoadBalancer") - ofKibana, [Product.LoadBalancer]),
@@ -53,7 +53,7 @@ public static partial class BilledItems
         int Over(int free, string input) => volumes.Sum(volume => Math.Max(0, (volume.Number(input) ?? 0) - free));
     }
 
-    /// <summary>Kibana runs on ARM when the images are built for nothing else.</summary>
+    /// <summary>Returns the item for Kibana's Fargate tasks. They run on ARM if the images are built only for ARM.</summary>
     private static BilledItem KibanaTasks(ResourceGraph graph)
     {
         var count = graph.OfType("quorum:index:Kibana").Count();
@@ -70,7 +70,7 @@ public static partial class BilledItems
         .SelectMany(cluster => Parts(cluster, "settings"))
         .Any(setting => setting.Text("name") == "containerInsights" && setting.Text("value") != "disabled");
 
-    /// <summary>No resource stands for a metric. The slots report those that an alarm watches or the dashboard shows.</summary>
+    /// <summary>Counts the custom metrics that alarms and the dashboard refer to, because metrics are not resources in the graph.</summary>
     private static int CustomMetrics(ResourceGraph graph, IEnumerable<GraphResource> watched)
     {
         var own = watched.Where(metric => metric.Text("namespace") == Observability.MetricNamespace)
@@ -87,7 +87,7 @@ public static partial class BilledItems
     private static IEnumerable<GraphResource> MetricsOf(GraphResource alarm) =>
         Parts(alarm, "metricQueries").SelectMany(query => Parts(query, "metric")).DefaultIfEmpty(alarm);
 
-    /// <summary>The objects in an input, to be read like the resource itself.</summary>
+    /// <summary>Returns the nested objects of an input, each wrapped as a resource so that the same accessors work on it.</summary>
     private static IEnumerable<GraphResource> Parts(GraphResource? resource, string input) => resource?.Input(input) switch
     {
         { ValueKind: JsonValueKind.Array } list => list.EnumerateArray().Select(part => resource with { Inputs = part }),
@@ -95,7 +95,7 @@ public static partial class BilledItems
         null => [],
     };
 
-    // The dashboard is JSON, in which a quote is escaped.
+    // The dashboard body is JSON, so the pattern must match an escaped quote.
     [GeneratedRegex(@"\{" + Observability.MetricNamespace + @",Cluster(?<slot>,Slot)?\} MetricName=\\(?:u0022|"")(?<name>\w+)")]
     private static partial Regex Search();
 }

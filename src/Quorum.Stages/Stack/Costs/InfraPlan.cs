@@ -18,12 +18,14 @@ public sealed record InfraPlan(ResourceGraph Graph, string Json, GraphDiff Diff,
 {
     internal const string NoChange = "No resource changes.\n";
 
-    /// <summary>What changes or goes is always listed in full, and so is what holds data or runs a node.</summary>
+    /// <summary>
+    /// The limits for listing additions and tag-only changes. Other changes, removals, and new resources that hold data or run a node are
+    /// always listed in full.
+    /// </summary>
     private const int MostAdditionsListed = 20, MostRetaggedListed = 5;
 
-    /// <param name="since">
-    /// An earlier graph to compare with. Null: the one last applied to the embedded AWS; on an account the engine's preview counts.
-    /// </param>
+    /// <param name="since">An earlier graph to compare with. If null, the embedded AWS uses the graph that was last applied. On a real
+    /// account, the changes come from Pulumi's preview instead.</param>
     public static async Task<InfraPlan> MakeAsync(QuorumSettings settings, CancellationToken cancellation, string? since = null)
     {
         var slotsNeedX86 = settings.Infra.Slots.Any(slot => InstanceTypes.Find(slot.InstanceType) is { Arm: false });
@@ -40,14 +42,14 @@ public sealed record InfraPlan(ResourceGraph Graph, string Json, GraphDiff Diff,
 
     internal Prices Prices { get; init; } = Prices.Table;
 
-    /// <summary>What is there in the end. It differs from <see cref="Graph"/> when slots stay only until they are drained.</summary>
+    /// <summary>The final graph, used for pricing. Unlike <see cref="Graph"/>, it omits slots that stay only until drained.</summary>
     internal ResourceGraph Billed
     {
         get => field ?? Graph;
         init => field = value with { HasSpareX86Image = Graph.HasSpareX86Image };
     }
 
-    /// <summary>What has to be priced, also of what goes.</summary>
+    /// <summary>The products whose prices are needed, including those of resources that will be removed.</summary>
     internal IReadOnlyCollection<Product> Products =>
         [.. BilledItems.Of(Billed).Concat(BilledItems.Of(Before ?? Billed)).SelectMany(item => item.Parts)];
 
@@ -64,7 +66,7 @@ public sealed record InfraPlan(ResourceGraph Graph, string Json, GraphDiff Diff,
 
     public string Render() => Render(RenderDiff());
 
-    /// <param name="changes">What would change, in lines.</param>
+    /// <param name="changes">The lines that describe the planned changes.</param>
     public string Render(string changes)
     {
         var text = new StringBuilder(Tree)
@@ -74,13 +76,13 @@ public sealed record InfraPlan(ResourceGraph Graph, string Json, GraphDiff Diff,
             .Append(PriceChange is { Length: > 0 } change ? $"{change}\n" : "")
             .Append(Bill.Render(Billed, Prices))
             .Append('\n');
-        const string meaning = "They are Quorum's rules for a stack: nothing is public, all is encrypted, and so on.";
+        const string meaning = "These are Quorum's rules for a stack, e.g. nothing is public and everything is encrypted.";
         if (Findings.Count == 0) text.Append($"Policies: {GraphPolicies.All.Count} checked, none broken. {meaning}\n");
         foreach (var finding in Findings) text.Append($"Policy broken: {finding}\n");
         return text.ToString();
     }
 
-    /// <summary>Only what differs from the earlier graph, and what that does to the price.</summary>
+    /// <summary>Formats only the differences from the earlier graph, and their effect on the price.</summary>
     internal string RenderComparison() => RenderDiff() + PriceChange switch
     {
         "" => Diff.IsEmpty ? "" : "\nThe price stays the same.\n",
@@ -99,7 +101,7 @@ public sealed record InfraPlan(ResourceGraph Graph, string Json, GraphDiff Diff,
         var inputs = Diff.Changed.ToDictionary(change => change.Key.Urn, change => Words.List(change.Value));
         var changed = InOrder(Diff.Changed.Select(change => change.Key));
 
-        // One tag changes nearly every resource.
+        // Summarize tag-only changes, because a single new tag changes nearly every resource.
         var retagged = Diff.Changed.Where(change => change.Value.All(IsTags)).Select(change => change.Key).ToHashSet();
         if (retagged.Count <= MostRetaggedListed) retagged.Clear();
         foreach (var resource in changed.Except(retagged)) text.Append($"  ~ {Name(resource)}: {inputs[resource.Urn]}\n");
@@ -120,7 +122,7 @@ public sealed record InfraPlan(ResourceGraph Graph, string Json, GraphDiff Diff,
             [.. (JsonOption.ReadMap(graph?.Config.GetValueOrDefault("tags") ?? "") ?? []).Select(tag => $"{tag.Key}={tag.Value}")];
     }
 
-    /// <summary>A list that must be cut only counts the alarms, of which each slot has ten.</summary>
+    /// <summary>Returns how many added resources to list. A truncated list omits the alarms, because each slot has ten.</summary>
     private static int AdditionsListed(List<GraphResource> added)
     {
         if (added.Count <= MostAdditionsListed) return added.Count;

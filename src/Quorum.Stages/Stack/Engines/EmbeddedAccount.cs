@@ -13,11 +13,11 @@ internal sealed class EmbeddedAccount(QuorumSettings settings, HttpClient http) 
 
     public Task<Listing> ListAsync(CancellationToken cancellation) => AskAsync<Listing>("resources", null, cancellation);
 
-    /// <summary>Tells the account which resources it has. The releases up to format 4 did not store that there.</summary>
+    /// <summary>Registers existing resources with the embedded AWS, which did not store them in state formats up to 4.</summary>
     public Task LearnAsync(IEnumerable<GraphResource> resources, CancellationToken cancellation) =>
         AskAsync<Report>("resources/learn", resources, cancellation);
 
-    /// <summary>Makes one call. It cannot be cancelled, because nobody would know then whether it has arrived.</summary>
+    /// <summary>Sends one create, update or delete. It cannot be cancelled, because its result would then be unknown.</summary>
     public Task CallAsync(PendingOperation operation)
     {
         var verb = operation.Kind switch { PendingOperation.Creating => "create", PendingOperation.Deleting => "delete", _ => "update" };
@@ -44,7 +44,7 @@ internal sealed class EmbeddedAccount(QuorumSettings settings, HttpClient http) 
         catch (Exception lost) when (lost is HttpRequestException or JsonException)
         {
             throw new StackException(
-                $"The embedded AWS does not answer on {settings.LocalEndpoint}: {lost.Message}", Advice.To("LocalUp"), lost);
+                $"The embedded AWS does not respond at {settings.LocalEndpoint}: {lost.Message}", Advice.To("LocalUp"), lost);
         }
     }
 
@@ -65,17 +65,18 @@ internal sealed class EmbeddedAccount(QuorumSettings settings, HttpClient http) 
 
     public sealed record SlotInstance(string Slot, string Address);
 
-    /// <param name="IsOfARelease">The list means nothing until <see cref="LearnAsync"/> has run.</param>
+    /// <param name="IsOfARelease">True for an older release's state. The list is then not valid until <see cref="LearnAsync"/> has
+    /// run.</param>
     public sealed record Listing(bool IsOfARelease, Entry[] Resources);
 
-    /// <param name="AwsId">The id that AWS has chosen. It is null where the id follows from the name.</param>
-    /// <param name="ReadError">Says why a refresh of the resource fails. It is null when the resource can be read.</param>
+    /// <param name="AwsId">The id that AWS assigned, or null if the id is derived from the name.</param>
+    /// <param name="ReadError">The reason why a refresh of the resource fails, or null if the resource can be read.</param>
     public sealed record Entry(GraphResource Resource, bool IsIntact, string? AwsId, string? ReadError);
 
     private sealed record Refusal(string? Message);
 }
 
-/// <summary>A call to the embedded AWS has ended with an error.</summary>
+/// <summary>The embedded AWS responded to a call with an error.</summary>
 internal sealed class RefusedCallException(string? urn, string reason) : StackException(
     $"The embedded AWS refused {Cause(urn ?? "a call", reason)}", RemedyFor([reason]))
 {
