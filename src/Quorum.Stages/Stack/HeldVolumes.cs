@@ -9,8 +9,8 @@ using Quorum.Stack.Engines;
 namespace Quorum.Stack;
 
 /// <summary>
-/// EBS takes only a few changes of a volume in a day, and one at a time. A volume whose change it refuses stays as it is for this
-/// run, so that everything else can be changed.
+/// Leaves a volume unchanged for this run if EBS refuses to modify it, so that the rest of the update can be applied. EBS allows only a few
+/// modifications of a volume per day, and only one at a time.
 /// </summary>
 internal sealed partial class HeldVolumes(StageContext context)
 {
@@ -19,7 +19,7 @@ internal sealed partial class HeldVolumes(StageContext context)
     [GeneratedRegex(@"(?<slot>es-[a-z0-9-]+)-data: .*?(?<code>VolumeModification\w+Exceeded|IncorrectModificationState)")]
     private static partial Regex Refusal { get; }
 
-    /// <returns>False when the update has failed for no volume that is not held yet.</returns>
+    /// <returns>True if the failure mentions a volume that EBS had not refused before in this run.</returns>
     public bool TryAdd(StackException failure)
     {
         var before = _reasons.Count;
@@ -42,9 +42,9 @@ internal sealed partial class HeldVolumes(StageContext context)
         if (_reasons.Count == 0) return outcome;
 
         var volumes = Words.List(_reasons.Keys.Select(DriftGuard.VolumeOf));
-        var warning = $"EBS refuses to change {volumes} now ({Words.List(_reasons.Values.Distinct())}). All else was applied";
+        var warning = $"EBS refuses to change {volumes} now ({Words.List(_reasons.Values.Distinct())}). All other changes were applied";
         return outcome.Warn(warning)
-            .Advising($"EBS takes four changes of a volume in 24 hours, one at a time; later, {Advice.ProvisionInfra} tries again");
+            .Advising($"EBS allows four changes per volume in 24 hours, one at a time; try again later with {Advice.ProvisionInfra}");
     }
 
     private async Task<Dictionary<string, HeldVolume>> ReadAsync(CancellationToken cancellation)

@@ -5,7 +5,7 @@ using Quorum.Stack.Graph;
 
 namespace Quorum.Stack;
 
-/// <summary>Says what was lost with the resources that somebody has deleted, before a plan makes them again.</summary>
+/// <summary>Describes the data that was lost when resources were deleted outside Quorum, before an update recreates them.</summary>
 internal static class LostData
 {
     public static async Task<List<string>> DescribeAsync(
@@ -19,22 +19,23 @@ internal static class LostData
 
     private static string OfSlots(List<string> slots, bool hasOtherCopies)
     {
-        var lost = $"the data of {Words.List(slots)} is lost, because the volume was deleted. The new one is empty";
+        var lost = $"the data of {Words.List(slots)} is lost, because the volume was deleted. The new volume is empty";
         return hasOtherCopies
-            ? $"{lost}, and the other nodes have every shard to fill it"
-            : $"{lost}, and the other nodes do not show a copy of every shard. If the cluster stays red: {Advice.Docs("red")}";
+            ? $"{lost}, and will be filled from the other nodes, which have a copy of every shard"
+            : $"{lost}, and the other nodes do not report a copy of every shard. If the cluster stays red, see {Advice.Docs("red")}";
     }
 
     /// <returns>Null for a resource that held no data, and for a volume.</returns>
     private static string? Of(GraphResource gone) => gone.Type switch
     {
-        AwsTypes.Bucket => $"every backup in {gone.Text("bucket")} is lost, because the bucket was deleted. The new one is empty. "
-            + $"To take snapshots again: {Advice.Docs("stack")}",
-        AwsTypes.Key => $"the key {gone.Id} is deleted, and no new key reads its volumes, snapshots and secrets. "
-            + $"While KMS still waits, take that back and enable the key: aws kms cancel-key-deletion --key-id {gone.Id}",
+        AwsTypes.Bucket => $"every backup in {gone.Text("bucket")} is lost, because the bucket was deleted. The new bucket is empty. "
+            + $"To take snapshots again, see {Advice.Docs("stack")}",
+        AwsTypes.Key => $"the key {gone.Id} is deleted, and a new key cannot decrypt the volumes, snapshots and secrets. "
+            + "If the KMS waiting period has not ended, cancel the deletion and then enable the key: "
+            + $"aws kms cancel-key-deletion --key-id {gone.Id}",
         AwsTypes.LogGroup => $"the logs in {gone.Text("name")} are lost, because the log group was deleted",
         AwsTypes.Zone => $"the DNS names in {gone.Text("name")} are lost, because the hosted zone was deleted. "
-            + "The update writes those of the running slots again. Others must add their own records and VPCs again",
+            + "The update recreates the records of the running slots. Records and VPCs that others added must be added again manually",
         _ => null,
     };
 }

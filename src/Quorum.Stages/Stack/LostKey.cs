@@ -10,14 +10,16 @@ using Quorum.Stack.Graph;
 namespace Quorum.Stack;
 
 /// <summary>
-/// Asks KMS before a plan creates the cluster's key while the volumes have one. The provider treats a key that is pending deletion
-/// as gone, so a saved refresh drops it from the state for good.
+/// Checks KMS when a plan would create the cluster's key although the volumes already use a key. The provider treats a key that is pending
+/// deletion as deleted, so a saved refresh removes it from the state permanently.
 /// </summary>
 internal sealed class LostKey(ClusterStack stack, CancellationToken cancellation)
 {
     private const string Permission = "kms:DescribeKey";
 
-    /// <summary>The key is ours if the stack's volumes use it, and it has the description that the stack gave it.</summary>
+    /// <summary>
+    /// Finds the cluster's existing key: the key that the stack's volumes use, if its description matches the declared key.
+    /// </summary>
     /// <returns>The key to adopt, or null.</returns>
     /// <exception cref="StageException">The key is pending deletion.</exception>
     public async Task<GraphResource?> FindAsync(StackPlan plan)
@@ -35,21 +37,23 @@ internal sealed class LostKey(ClusterStack stack, CancellationToken cancellation
         var options = $"--key-id {found.KeyId} --region {stack.Settings.Region}";
         throw new StageException(
             $"The plan was stopped before anything changed. The key {found.KeyId} is scheduled for deletion, "
-                + "and no other key can read the volumes, snapshots and secrets.",
-            $"keep it: aws kms cancel-key-deletion {options} && aws kms enable-key {options}\nthen {Advice.Again}");
+                + "and no other key can decrypt the volumes, snapshots and secrets.",
+            $"keep the key: aws kms cancel-key-deletion {options} && aws kms enable-key {options}\nthen {Advice.Again}");
     }
 
-    /// <summary>A dry run cannot adopt the key, and its plan would replace every volume.</summary>
+    /// <summary>
+    /// Stops a dry run if the key is missing from the state. A dry run cannot adopt the key, so its plan would replace every volume.
+    /// </summary>
     public async Task RequireNoneAsync(StackPlan plan)
     {
         if (await FindAsync(plan) is not { } key) return;
 
         throw new StageException(
-            $"No plan can be made, because the stack's state has lost the key {key.Id}. The key itself and the data are intact.",
-            $"let an administrator adopt it: {Advice.ProvisionInfra}");
+            $"Quorum cannot plan, because the key {key.Id} is missing from the stack's state. The key itself and the data are intact.",
+            $"to add the key back to the state, ask an administrator to run {Advice.ProvisionInfra}");
     }
 
-    /// <returns>Null for a key that is deleted, or closed to the caller. The drift guard then protects the volumes.</returns>
+    /// <returns>Null if the key is deleted or access is denied. The drift guard then protects the volumes.</returns>
     private async Task<KeyMetadata?> DescribeAsync(string arn)
     {
         try

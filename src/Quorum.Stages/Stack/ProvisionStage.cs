@@ -14,36 +14,39 @@ namespace Quorum.Provisioning;
 /// <param name="Changes">What was created, changed or removed, for the reports.</param>
 public sealed record ProvisionResult(StageOutcome Outcome, InfraOutputs Outputs, IReadOnlyList<InfraChange> Changes);
 
-/// <summary>Gives the settings to apply, once it is known what the stack has.</summary>
-/// <param name="present">Null when nothing is provisioned. It has no slots when only volumes are left.</param>
+/// <summary>Returns the settings to apply, given the slots and volumes that already exist in the stack.</summary>
+/// <param name="present">The current outputs, or null if nothing is provisioned. The list of slots is empty if only volumes remain.</param>
 public delegate Task<QuorumSettings> StackKeeping(InfraOutputs? present, CancellationToken cancellation);
 
-/// <summary>Makes the infrastructure match <c>infra/</c>: repair, preview, guards, and an update if anything differs.</summary>
+/// <summary>
+/// Makes the infrastructure match <c>infra/</c>. It repairs the state, previews the changes, runs the guards, and updates the stack if
+/// anything differs.
+/// </summary>
 public sealed class ProvisionStage(
     IClock? clock = null, HttpMessageHandler? handler = null, PlanCheck? check = null, StackKeeping? keep = null)
 {
     public const string Name = "ProvisionInfra";
 
-    /// <summary>The state may need a correction of its key, of its volumes and of its tags.</summary>
+    /// <summary>The maximum number of state corrections: one each for the KMS key, the volumes and the tags.</summary>
     private const int KindsOfCorrection = 3;
 
     internal Func<StackClients>? Clients { get; init; }
 
-    /// <summary>Gets a plan that has passed all guards, just before it is applied.</summary>
+    /// <summary>Called with a plan that has passed all guards, just before the plan is applied.</summary>
     internal PlanCheck? BeforeUpdate { get; init; }
 
     /// <summary>Null when the account is not to be checked.</summary>
     internal AccountFit? Fit { get; init; }
 
-    /// <summary>Finds the volumes that a slot has given up. It is null when nobody asks EC2.</summary>
+    /// <summary>Finds the volumes that were retired from their slots. Null if EC2 is not queried.</summary>
     internal ReplacedVolumes? Replaced { get; init; }
 
-    /// <summary>Finds the volumes that slots have without the stack's knowledge. It is null when nobody asks EC2.</summary>
+    /// <summary>Finds slot volumes that exist in the account but not in the stack. Null if EC2 is not queried.</summary>
     internal SlotVolumes? Volumes { get; init; }
 
     internal WholeWithout IsWholeWithout { get; init; } = (_, _) => Task.FromResult(false);
 
-    /// <summary>Returns the release that has last updated the stack, as far as Quorum's own record knows.</summary>
+    /// <summary>Returns the release that last updated the stack, according to Quorum's own record.</summary>
     internal Func<CancellationToken, Task<string?>>? RecordedRelease { get; init; }
 
     private StackAccess Access => new(clock ?? SystemClock.Instance, handler, Clients) { SharesExport = true };
@@ -78,7 +81,7 @@ public sealed class ProvisionStage(
         return former.AddTo(plan);
     }
 
-    /// <returns>The first plan that has passed the guards. A later one has only what a failure has left of it.</returns>
+    /// <returns>The first plan that passed the guards. The plan of a retry would contain only the remaining steps.</returns>
     private async Task<StackPlan> UpdateAsync(
         ClusterStack stack, QuorumSettings settings, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
@@ -88,7 +91,7 @@ public sealed class ProvisionStage(
         var plan = await GuardedPlanAsync();
         while (plan.Blocked.Count > 0)
         {
-            // An older engine ends its preview at a protection, so the guards see the plan once more.
+            // Older Pulumi versions stop a preview at a protected resource, so preview and run the guards again after unprotecting it.
             var lifted = plan.Blocked;
             await stack.UnprotectAsync(lifted.Select(step => step.Urn), cancellation);
             plan = await GuardedPlanAsync();
@@ -140,7 +143,7 @@ public sealed class ProvisionStage(
         var looks = settings.Provision.Refresh;
         var strays = looks ? await new Strays(stack, cancellation).DecideAsync() : [];
         strays.AddRange(Ownership.UnsettledIn(stack.State, settings.ClusterName));
-        foreach (var stray in strays) stack.Log.Tell(stray.Name, "would be adopted", $"if {stray.Id} exists and is this cluster's");
+        foreach (var stray in strays) stack.Log.Tell(stray.Name, "would be adopted", $"if {stray.Id} exists and belongs to this cluster");
 
         settings = await KeptAsync(stack, cancellation);
         settings = looks
@@ -174,7 +177,9 @@ public sealed class ProvisionStage(
             : outputs;
     }
 
-    /// <summary>What was last applied, without the slots' addresses. The embedded AWS need not run.</summary>
+    /// <summary>
+    /// Returns the outputs of the last update, without the slots' addresses. The embedded AWS does not have to be running.
+    /// </summary>
     /// <returns>Null when nothing is provisioned.</returns>
     public async Task<InfraOutputs?> FindOutputsAsync(QuorumSettings settings, CancellationToken cancellation) =>
         StackSlots.ClusterOf((await ReadAsync(settings, cancellation)).Graph);
@@ -199,7 +204,7 @@ public sealed class ProvisionStage(
         }
         catch (StackException refused) when (refresh && refused.Message.Contains("not authorized", StringComparison.Ordinal))
         {
-            progress.Report(new(profile, "planning from the state alone", Detail: "these credentials may not read all resources"));
+            progress.Report(new(profile, "planning from the state alone", Detail: "your credentials cannot read all resources"));
             return await preview.RunAsync(refresh: false, cancellation);
         }
     }
@@ -217,8 +222,10 @@ public sealed class ProvisionStage(
         return kept with { Provision = stack.Settings.Provision with { Allow = kept.Provision.Allow } };
     }
 
-    /// <summary>Corrects one thing that the preview shows to be wrong in the state. The key comes first: the volumes name it.</summary>
-    /// <returns>True when the plan is out of date now.</returns>
+    /// <summary>
+    /// Corrects one kind of state error that the preview has revealed. The KMS key is corrected first, because the volumes refer to it.
+    /// </summary>
+    /// <returns>True if the state was changed, so that a new preview is needed.</returns>
     private async Task<bool> CorrectStateAsync(ClusterStack stack, StackPlan plan, CancellationToken cancellation)
     {
         var key = await new LostKey(stack, cancellation).FindAsync(plan);
@@ -243,10 +250,10 @@ public sealed class ProvisionStage(
     private async Task<IReadOnlyList<string>> ForeignRulesAsync(ClusterStack stack, CancellationToken cancellation) =>
         Volumes is null ? [] : await ForeignRules.WarningsAsync(stack.Clients.Ec2, stack.State.Graph, cancellation);
 
-    /// <returns>The plan with a warning for each loss.</returns>
+    /// <returns>The plan, with a warning for each loss of data.</returns>
     private async Task<StackPlan> GuardAsync(ClusterStack stack, StackPlan plan, QuorumSettings settings, CancellationToken cancellation)
     {
-        // A loss is told at once, because a guard or a failure may end the run, and the next one may not see it any more.
+        // Report data loss immediately. A guard or a failure may stop this run, and the next run may no longer detect the loss.
         var madeAgain = plan.Creates.Select(create => stack.Log.Gone.GetValueOrDefault(create.Urn)).OfType<GraphResource>();
         var losses = await LostData.DescribeAsync([.. madeAgain], IsWholeWithout, cancellation);
         if (await WasTakenBackAsync(stack, cancellation)) losses.Add(stack.Log.BlameAnOlderRelease(plan));

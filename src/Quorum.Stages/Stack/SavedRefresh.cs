@@ -6,17 +6,18 @@ using Quorum.Stack.Graph;
 namespace Quorum.Stack;
 
 /// <summary>
-/// A refresh that is saved although no guard has seen it. Whatever the state has counts as ours, so this takes the resources and
-/// tags of others out again. Until it has, the state keeps a <see cref="RepairNote"/>, from which the next run resumes.
+/// Runs a refresh whose result is saved without passing the guards. Everything in the state counts as owned by the stack, so this class
+/// then removes the resources and tags that belong to others. Until that is done, the state keeps a <see cref="RepairNote"/>, from which
+/// the next run can resume.
 /// </summary>
-/// <remarks>It remembers the stack's own tags when it is constructed.</remarks>
+/// <remarks>The constructor records which tag keys the stack itself has set.</remarks>
 internal sealed class SavedRefresh(ClusterStack stack, CancellationToken cancellation)
 {
     private readonly RepairNote _note = RepairNote.For(stack.State.Graph);
 
     private ResourceGraph Graph => stack.State.Graph;
 
-    /// <summary>Reads the adopted resources and those of the note, and no others. It drops all pending creates.</summary>
+    /// <summary>Refreshes only the adopted resources and the resources listed in the repair note. Drops all pending creates.</summary>
     /// <param name="adopted">The resources to import first, each with its id.</param>
     /// <returns>The imported resources that belong to somebody else.</returns>
     public async Task<List<GraphResource>> SettleAsync(IReadOnlyList<GraphResource> adopted)
@@ -56,7 +57,8 @@ internal sealed class SavedRefresh(ClusterStack stack, CancellationToken cancell
         await stack.MendAsync(mend, cancellation);
 
         foreach (var resource in declared.Resources.IntersectBy(mend.Proved, each => each.Urn)) stack.Log.TellAdopted(resource);
-        foreach (var resource in foreign) stack.Log.Tell(resource.Name, "is left alone", $"nothing shows that {resource.Id} is ours");
+        foreach (var resource in foreign)
+            stack.Log.Tell(resource.Name, "is left alone", $"Quorum cannot confirm that {resource.Id} belongs to this cluster");
         return foreign;
     }
 }

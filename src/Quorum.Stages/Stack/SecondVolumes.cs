@@ -9,7 +9,10 @@ using static Quorum.Clients.Aws.TaggedInstances;
 
 namespace Quorum.Stack;
 
-/// <summary>Finds slots whose tags are on several volumes. A running instance keeps its volume, but a new one cannot choose.</summary>
+/// <summary>
+/// Finds slots whose tags are on more than one volume. A running instance keeps its volume, but a new instance cannot determine which
+/// volume to attach.
+/// </summary>
 internal sealed class SecondVolumes(IAmazonEC2 ec2, QuorumSettings settings, CancellationToken cancellation)
 {
     private const string Unread = "The slots' volumes could not be read", Permissions = "ec2:DescribeInstances, ec2:DescribeVolumes";
@@ -17,19 +20,23 @@ internal sealed class SecondVolumes(IAmazonEC2 ec2, QuorumSettings settings, Can
     public static string Untag(string volumes, QuorumSettings settings) =>
         $"aws ec2 delete-tags --tags Key={SlotTag} --resources {volumes} --region {settings.Region}";
 
-    /// <summary>A slot that is down stops no update, because a deployment must still be able to revoke a login.</summary>
-    /// <returns>A warning for each such slot. A role that may not read the volumes gets none.</returns>
-    /// <exception cref="StageException">Another volume is attached, and the stack's is not.</exception>
+    /// <summary>
+    /// Checks for duplicate volumes. A slot that is down does not block the update, because a deployment must still be able to revoke a
+    /// login.
+    /// </summary>
+    /// <returns>A warning for each slot that has several volumes. The list is empty if the role cannot read the volumes.</returns>
+    /// <exception cref="StageException">A duplicate volume is attached instead of the stack's volume.</exception>
     public async Task<IEnumerable<string>> CheckAsync(ResourceGraph stack)
     {
         var found = await AwsFailures.OrElse(_ => [], () => FindAsync(stack));
         var unused = found.FindAll(each => each.IsOnlyAnotherAttached && stack.Named(DriftGuard.GroupOf(each.Slot)) is not null);
-        if (unused.Count > 0) throw Refusal("The plan was stopped before anything changed. A slot does not run on its volume", unused);
+        if (unused.Count > 0)
+            throw Refusal("The plan was stopped before anything changed. A slot is not using the volume that the stack manages", unused);
 
         return found.Select(each => $"{each.Problem}. To fix that, {RemedyFor(each)}");
     }
 
-    /// <exception cref="StageException">The goal replaces the instance of such a slot.</exception>
+    /// <exception cref="StageException">The roll would replace the instance of a slot that has several volumes.</exception>
     public async Task RequireNoneAsync(Goal goal, IInstancePort instances)
     {
         if (!goal.Refreshes) return;
@@ -50,7 +57,7 @@ internal sealed class SecondVolumes(IAmazonEC2 ec2, QuorumSettings settings, Can
 
         var found = await AwsFailures.Explain(Unread, Permissions, () => FindAsync(stack: null));
         var affected = found.FindAll(each => slots.Contains(each.Slot));
-        return affected is [] ? null : Refusal("No instance was replaced, because a slot would not come back", affected);
+        return affected is [] ? null : Refusal("No instance was replaced, because a slot would be unable to start again", affected);
     }
 
     private async Task<List<Conflict>> FindAsync(ResourceGraph? stack) =>
@@ -69,7 +76,7 @@ internal sealed class SecondVolumes(IAmazonEC2 ec2, QuorumSettings settings, Can
         $"{what}:{string.Concat(conflicts.Select(each => $"{Environment.NewLine}  {each.Problem}"))}",
         $"{string.Join('\n', conflicts.Select(RemedyFor))}\nthen {Advice.Again}");
 
-    // Without its tag, the volume with the newest data would be left behind at the next boot.
+    // Never advise untagging the volume in use: it has the newest data, and the next boot would no longer attach it.
     private string RemedyFor(Conflict conflict) => conflict.IsOnlyAnotherAttached
         ? $"if {conflict.Slot} runs on {conflict.OtherIds}, take an EBS snapshot of {conflict.Own.VolumeId} and delete that volume; "
             + $"otherwise remove the tag: {Untag(conflict.OtherIds, settings)}"
@@ -81,6 +88,7 @@ internal sealed class SecondVolumes(IAmazonEC2 ec2, QuorumSettings settings, Can
 
         public string OtherIds => string.Join(' ', Others.Select(volume => volume.VolumeId));
 
-        public string Problem => $"besides {Own.VolumeId}, {OtherIds} also has the tags of {Slot}, so no new instance can start that slot";
+        public string Problem =>
+            $"the tags of slot {Slot} are on {OtherIds} as well as on {Own.VolumeId}, so no new instance can start that slot";
     }
 }

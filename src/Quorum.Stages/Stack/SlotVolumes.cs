@@ -14,14 +14,15 @@ namespace Quorum.Stack;
 internal delegate Task<bool> WholeWithout(IReadOnlyCollection<string> slots, CancellationToken cancellation);
 
 /// <summary>
-/// Looks at the account before a plan makes a slot's volume. A slot finds its volume by its tags, and cannot start when two have them.
+/// Checks the account for an existing volume before a plan creates a slot's volume. A slot finds its volume by tags, and cannot start if
+/// two volumes match.
 /// </summary>
 internal sealed class SlotVolumes(Func<IAmazonEC2> ec2, QuorumSettings settings, WholeWithout isWholeWithout)
 {
     private string Region => $"--region {settings.Region}";
 
-    /// <returns>The volumes to adopt in the place of new ones, each with its id.</returns>
-    /// <exception cref="StageException">A person must decide about some. All are named.</exception>
+    /// <returns>The existing volumes to adopt instead of creating new volumes, each with its id.</returns>
+    /// <exception cref="StageException">Some volumes require a decision by the user. The message lists them all.</exception>
     public async Task<List<GraphResource>> SuccessorsAsync(StackPlan plan, CancellationToken cancellation)
     {
         var wanted = plan.Creates.Where(resource => resource.Type == AwsTypes.Volume && resource.Tag(SlotTag) is not null).ToList();
@@ -47,7 +48,8 @@ internal sealed class SlotVolumes(Func<IAmazonEC2> ec2, QuorumSettings settings,
 
         var lines = misfits.Select(each => $"{Environment.NewLine}  {each.Slot}: {each.Misfit}");
         throw new StageException(
-            $"No volume was made. The stack lacks a slot's volume, and cannot adopt what the account has:{string.Concat(lines)}",
+            "No volume was created. A slot's volume is missing from the stack, "
+                + $"and the volumes tagged for that slot cannot be adopted:{string.Concat(lines)}",
             $"{string.Join('\n', misfits.SelectMany(StepsFor))}\nthen {Advice.Again}\nsee also {Advice.Docs("stack")}");
     }
 
@@ -62,7 +64,8 @@ internal sealed class SlotVolumes(Func<IAmazonEC2> ec2, QuorumSettings settings,
         // A node may have written to an attached volume since it was restored.
         var snapshot = volume.IsAttached() ? null : misfit.Snapshot;
         if (snapshot is null)
-            yield return $"save its data, and wait for the SNAPSHOT: aws ec2 create-snapshot --volume-id {volume.VolumeId} {Region}";
+            yield return "take a snapshot of the volume, wait until it completes, and use its id as SNAPSHOT below: "
+                + $"aws ec2 create-snapshot --volume-id {volume.VolumeId} {Region}";
 
         var wanted = misfit.Wanted;
         var key = wanted.Text("kmsKeyId") is ['a', 'r', 'n', ..] arn ? $" --kms-key-id {arn}" : "";
@@ -70,10 +73,14 @@ internal sealed class SlotVolumes(Func<IAmazonEC2> ec2, QuorumSettings settings,
         yield return $"restore the volume of {misfit.Slot} again: aws ec2 create-volume --snapshot-id {snapshot ?? "SNAPSHOT"} "
             + $"--availability-zone {wanted.Text("availabilityZone")} --encrypted{key} --volume-type gp3 "
             + $"--tag-specifications 'ResourceType=volume,Tags=[{string.Join(',', tags)}]' {Region}";
-        yield return $"only then untag the wrong one, or the slot gets an empty volume: {SecondVolumes.Untag(volume.VolumeId, settings)}";
+        yield return "only then untag the wrong volume (if you untag it earlier, the slot gets an empty volume): "
+            + $"{SecondVolumes.Untag(volume.VolumeId, settings)}";
     }
 
-    /// <summary>Such a node has its former id, so the cluster trusts its copies where it has no others.</summary>
+    /// <summary>
+    /// Requires consent before adopting a volume restored from an EBS snapshot. The restored node keeps its id, so the cluster accepts its
+    /// outdated shard copies if no other copies exist.
+    /// </summary>
     private async Task RequireConsentToOldDataAsync(List<Candidate> candidates, CancellationToken cancellation)
     {
         var restored = candidates.FindAll(each => each.Snapshot is not null);
@@ -84,17 +91,17 @@ internal sealed class SlotVolumes(Func<IAmazonEC2> ec2, QuorumSettings settings,
         foreach (var each in unasked)
         {
             var taken = await DateOfAsync(each.Snapshot!, cancellation);
-            lines += $"{Environment.NewLine}  {each.Slot}: {each.Volumes[0].VolumeId} has the data of {taken}, from {each.Snapshot}";
+            lines += $"{Environment.NewLine}  {each.Slot}: {each.Volumes[0].VolumeId} was restored from {each.Snapshot}, taken at {taken}";
         }
 
         throw new StageException(
-            "No volume was adopted. The other nodes do not show a master and every primary, "
-                + $"so what was written after this EBS snapshot may be lost:{lines}",
-            $"if the other slots can come back, bring them back first: {Advice.Status}\n"
-                + $"to go on with the data of that time: {settings.Consent.Allowing(unasked.Select(each => each.Consent))}");
+            "No volume was adopted. Quorum cannot confirm that the other nodes have a master and every primary shard, "
+                + $"so data written after this EBS snapshot may be lost:{lines}",
+            $"if the other slots can be recovered, recover them first: {Advice.Status}\n"
+                + $"to continue with the data from the snapshot: {settings.Consent.Allowing(unasked.Select(each => each.Consent))}");
     }
 
-    // A snapshot may have been deleted since.
+    // The snapshot may have been deleted since the volume was restored.
     private Task<string> DateOfAsync(string snapshot, CancellationToken cancellation)
     {
         const string unknown = "an unknown time";
@@ -106,7 +113,7 @@ internal sealed class SlotVolumes(Func<IAmazonEC2> ec2, QuorumSettings settings,
         });
     }
 
-    /// <param name="Volumes">Those of the account that have the slot's tags.</param>
+    /// <param name="Volumes">The volumes in the account that have the slot's tags.</param>
     private sealed record Candidate(GraphResource Wanted, List<Volume> Volumes)
     {
         public string Slot => Wanted.Tag(SlotTag)!;
@@ -115,15 +122,17 @@ internal sealed class SlotVolumes(Func<IAmazonEC2> ec2, QuorumSettings settings,
 
         public string Consent => $"restored-{Wanted.Name}";
 
-        /// <summary>The provider could change neither zone nor key, and would replace the volume.</summary>
+        /// <summary>
+        /// The reason why the volume cannot be adopted, or null. The provider would replace a volume whose zone or key differs.
+        /// </summary>
         public string? Misfit => Volumes switch
         {
-            [_, _, ..] => $"{string.Join(" and ", Volumes.Select(volume => volume.VolumeId))} have its tags",
+            [_, _, ..] => $"{string.Join(" and ", Volumes.Select(volume => volume.VolumeId))} each have this slot's tags",
             [var only] when Wanted.Text("availabilityZone") is { } zone && only.AvailabilityZone != zone =>
-                $"{only.VolumeId} is in {only.AvailabilityZone}, and the slot in {zone}",
+                $"{only.VolumeId} is in {only.AvailabilityZone}, but the slot is in {zone}",
             [{ Encrypted: not true } only] => $"{only.VolumeId} is not encrypted",
             [{ KmsKeyId: { } has } only] when Wanted.Text("kmsKeyId") is ['a', 'r', 'n', ..] key && has != key =>
-                $"{only.VolumeId} is encrypted with {has}, and the cluster with {key}",
+                $"{only.VolumeId} is encrypted with {has}, but the cluster uses {key}",
             _ => null,
         };
     }

@@ -11,20 +11,20 @@ using Quorum.Stack.Engines;
 
 namespace Quorum.Stack;
 
-/// <summary>The clients with which a run looks at the account around a stack.</summary>
-/// <param name="Signed">Makes a client that signs for a service, and has its address.</param>
+/// <summary>The AWS clients that a run uses to inspect the stack's account.</summary>
+/// <param name="Signed">Creates an HTTP client that sends signed requests to the given AWS service.</param>
 internal sealed record StackClients(IAmazonECS Ecs, IAmazonEC2 Ec2, IAmazonSimpleSystemsManagement Ssm, Func<string, HttpClient> Signed)
 {
-    /// <summary>No other command of Quorum can be changing the cluster.</summary>
+    /// <summary>True if this run holds the cluster lock, so no other Quorum command can be changing the cluster.</summary>
     public bool HoldsClusterLock { get; init; }
 
-    /// <summary>Null when each reader exports the stack itself.</summary>
+    /// <summary>The run's cache, which holds the stack export. If null, every read exports the stack again.</summary>
     public Facts? Facts { get; init; }
 
     /// <inheritdoc cref="AwsClients.SignedForAChangeAsync"/>
     public Func<string, Task<HttpClient>> SignedForAChange { get; init; } = service => Task.FromResult(Signed(service));
 
-    /// <summary>Few runs need S3 or KMS, so their clients are made on first use.</summary>
+    /// <summary>Few runs need S3 or KMS, so these clients are created on first use.</summary>
     public required Func<IAmazonS3> S3 { get; init; }
 
     /// <inheritdoc cref="S3"/>
@@ -34,12 +34,14 @@ internal sealed record StackClients(IAmazonECS Ecs, IAmazonEC2 Ec2, IAmazonSimpl
         new(aws.Ecs, aws.Ec2, aws.Ssm, aws.Signed) { S3 = aws.S3, Kms = aws.Kms, SignedForAChange = aws.SignedForAChangeAsync };
 }
 
-/// <summary>How a stage reaches a stack.</summary>
-/// <param name="Handler">Carries the calls below <c>/_quorum/</c>. Null for the usual one.</param>
-/// <param name="Clients">Null when the caller has none. The stack then makes its own.</param>
+/// <summary>The dependencies that a stage needs to open a stack.</summary>
+/// <param name="Handler">The HTTP handler for the embedded AWS's <c>/_quorum/</c> endpoints, or null for the default.</param>
+/// <param name="Clients">The caller's AWS clients. If null, the stack creates its own.</param>
 internal sealed record StackAccess(IClock Clock, HttpMessageHandler? Handler, Func<StackClients>? Clients)
 {
-    /// <summary>A stack that is only read takes the run's last export. Its engine then starts only when it is configured.</summary>
+    /// <summary>
+    /// True if a read-only stack reuses the run's last export. The engine is then not started until the stack is configured.
+    /// </summary>
     public bool SharesExport { get; init; }
 
     public IStackEngine EngineOf(QuorumSettings settings, bool writes, IProgress<StageProgress> progress) => settings.Cloud == CloudKind.Aws

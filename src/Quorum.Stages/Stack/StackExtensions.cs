@@ -6,12 +6,12 @@ using Quorum.Stack.Company;
 
 namespace Quorum.Stack;
 
-/// <summary>Gives a run what it needs to reach the stack.</summary>
+/// <summary>Provides the clients and settings that a run needs to work with the stack.</summary>
 internal static class StackExtensions
 {
     extension(StageContext context)
     {
-        /// <summary>Null for a local profile, which has its account to itself.</summary>
+        /// <summary>The check that the settings suit the AWS account. Null for a local profile, whose account is not shared.</summary>
         public AccountFit? Fit => context.Settings.Cloud == CloudKind.Aws ? new(context.Settings, context.Aws.Ec2, context.Aws.Kms) : null;
 
         public StackClients StackClients() => Quorum.Stack.StackClients.Of(context.Aws) with
@@ -20,16 +20,16 @@ internal static class StackExtensions
             Facts = context.Facts,
         };
 
-        /// <summary>Guards a command that makes something before ProvisionInfra has looked at the account.</summary>
+        /// <summary>Checks the account for a command that creates resources before ProvisionInfra has run its own check.</summary>
         public Task RequireFitAsync(ResourceGraph? stack, IProgress<StageProgress> progress, CancellationToken cancellation) =>
             stack is null ? Task.CompletedTask : context.Fit!.RequireAsync(stack, progress, cancellation);
 
-        /// <summary>Returns the settings with what the caller's role may do to the stack.</summary>
+        /// <summary>Returns the settings, adjusted to the permissions of the caller's role.</summary>
         public async Task<QuorumSettings> StackSettingsAsync(CancellationToken cancellation)
         {
             if (context.Settings.Cloud == CloudKind.Local && context.Aws.Role is null) return context.Settings;
 
-            // The nightly role reads the state, but not the resources.
+            // The nightly role cannot refresh: it may read the state, but not the resources.
             var options = context.Settings.Provision with
             {
                 AsDeployRole = await context.HasRoleAsync("deploy", cancellation),
@@ -45,8 +45,8 @@ internal static class StackExtensions
             return caller.Arn.Contains($":assumed-role/{context.Settings.Infra.RoleName(role)}/", StringComparison.Ordinal);
         }
 
-        /// <summary>Makes sure that the embedded AWS of a local profile answers, and that it holds no other cluster.</summary>
-        /// <returns>True when an outdated one was replaced.</returns>
+        /// <summary>Ensures that the embedded AWS of a local profile is responding and does not contain a different cluster.</summary>
+        /// <returns>True if an outdated embedded AWS was replaced.</returns>
         public async Task<bool> CheckLocalCloudAsync(CancellationToken cancellation)
         {
             if (context.Settings.Cloud != CloudKind.Local) return false;

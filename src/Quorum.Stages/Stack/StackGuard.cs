@@ -10,10 +10,10 @@ using Task = System.Threading.Tasks.Task;
 
 namespace Quorum.Stack;
 
-/// <summary>The stack is not that of the cluster which the settings name. No option overrides it.</summary>
+/// <summary>The stack does not belong to the cluster that the settings specify. No option overrides this error.</summary>
 internal sealed class WrongStackException(string message, Remedy remedy) : StageException(message, remedy);
 
-/// <summary>Refuses the stack of another cluster, and a second stack for a cluster that exists.</summary>
+/// <summary>Refuses to use another cluster's stack, or to create a second stack for an existing cluster.</summary>
 internal sealed class StackGuard(QuorumSettings settings, StackClients clients)
 {
     private readonly StackPlace _place = new(settings);
@@ -25,22 +25,23 @@ internal sealed class StackGuard(QuorumSettings settings, StackClients clients)
         var (home, _) = await StackRecord.ReadAsync(clients.Ssm, settings, cancellation);
         _place.RequireSameHome(home);
 
-        // The name of a group is unique, so only one stack can have made it. ECS gives its cluster to any stack that asks.
+        // An Auto Scaling group proves ownership, because only one stack can have created that name. An ECS cluster does not, because
+        // CreateCluster also succeeds for a cluster that already exists.
         var hasTheCluster = state.Owner is { HasEcsCluster: true };
         if (state.Graph.OfType(AwsTypes.Group).Any() || (hasTheCluster && home == _place.Home)) return;
 
         var evidence = await AwsFailures.Explain(
-            $"AWS could not be asked whether the cluster {settings.ClusterName} exists",
+            $"Quorum could not check whether the cluster {settings.ClusterName} exists in AWS",
             "ecs:Describe*, ecs:List*, ec2:DescribeVolumes",
             async () => await InEcsAsync(hasTheCluster, cancellation) ?? (state.Owner is null ? await VolumesAsync(cancellation) : null));
         if (evidence is null) return;
 
         var where = home is null ? "is somewhere else" : $"was in the {home}";
         throw _place.Misplaced(
-            $"The cluster {_place.Cluster} exists, with {evidence}, but the {_place.Home} does not have it. Its state {where}.");
+            $"The cluster {_place.Cluster} exists, with {evidence}, but is not in the {_place.Home}. The cluster's state {where}.");
     }
 
-    // ECS knows a deleted cluster for a while, so its name alone proves nothing.
+    // ECS continues to list a deleted cluster for a while, so check for services and instances instead of the name.
     private async Task<string?> InEcsAsync(bool hasTheCluster, CancellationToken cancellation)
     {
         var ecs = new EcsClusterReader(clients.Ecs, settings.EcsClusterName);

@@ -5,7 +5,10 @@ using Quorum.Stack.Engines;
 
 namespace Quorum.Stack;
 
-/// <summary>Names each deletion, replacement, adoption and repair in lines that are always printed. It counts the rest by kind.</summary>
+/// <summary>
+/// Reports stack changes. Deletions, replacements, adoptions and repairs are always printed by name. Other changes are counted by resource
+/// type.
+/// </summary>
 internal sealed class StackLog(IProgress<StageProgress> progress)
 {
     private const string Create = "create", Update = "update";
@@ -15,7 +18,7 @@ internal sealed class StackLog(IProgress<StageProgress> progress)
     /// <summary>The URNs that this run has adopted.</summary>
     public HashSet<string> Adopted { get; } = [];
 
-    /// <summary>By URN, what this run has found missing in the account.</summary>
+    /// <summary>The resources that this run found to be missing from the account, by URN.</summary>
     public Dictionary<string, GraphResource> Gone { get; } = [];
 
     public void Tell(string name, string state, string? detail = null) => progress.Report(StageProgress.Notice(name, state, detail));
@@ -34,14 +37,17 @@ internal sealed class StackLog(IProgress<StageProgress> progress)
             Tell(resource.Name, "is gone", $"the account no longer has the {KindOf(resource.Type)} {resource.Id}");
     }
 
-    /// <summary>From now on the plan's creates and updates are named too, because they bring back what was taken.</summary>
-    /// <returns>The warning for that.</returns>
+    /// <summary>
+    /// Records that an older release has reverted the stack. Creates and updates are then also printed by name, because they restore what
+    /// that release removed.
+    /// </summary>
+    /// <returns>The warning to print.</returns>
     public string BlameAnOlderRelease(StackPlan plan)
     {
         _restores = true;
         var resources = Words.Count(plan.Steps.DistinctBy(step => step.Urn).Count(), "resource");
-        return $"a release of Quorum before 1.3.0 has deployed since the last run, and took the stack back. {resources} differ now. "
-            + $"Whoever ran it must get this commit, or run {Advice.To("Update")}";
+        return $"a release of Quorum before 1.3.0 has deployed since the last run and reverted the stack. This affects {resources}. "
+            + $"Whoever used that release must pull this commit, or run {Advice.To("Update")}";
     }
 
     /// <param name="tense">Either "will" or "would".</param>
@@ -58,12 +64,12 @@ internal sealed class StackLog(IProgress<StageProgress> progress)
         }
     }
 
-    /// <returns>Null for what is nothing in the account.</returns>
+    /// <returns>Null for providers and components, which do not exist in AWS.</returns>
     private string? VerbOf(PlannedStep step, StackPlan plan) => step.Operation switch
     {
         _ when step.Type.Split(':')[0] is "pulumi" or "quorum" => null,
         OperationType.Import => "adopt",
-        OperationType.Create when Gone.ContainsKey(step.Urn) => "make again",
+        OperationType.Create when Gone.ContainsKey(step.Urn) => "recreate",
         OperationType.Create or OperationType.Update when _restores => "restore",
         OperationType.Update when plan.Drifted.Contains(step.Urn) => "repair",
         _ => $"{step.Operation}".ToLowerInvariant(),

@@ -4,7 +4,7 @@ using Quorum.Stack.Engines;
 
 namespace Quorum.Stack;
 
-/// <summary>The cluster and the stack that the settings name. One cluster has one stack, and one stack one cluster.</summary>
+/// <summary>The cluster and the stack that the settings specify. Each cluster has exactly one stack, and vice versa.</summary>
 internal sealed class StackPlace(QuorumSettings settings)
 {
     public StackHome Home { get; } = StackHome.Of(settings);
@@ -15,18 +15,18 @@ internal sealed class StackPlace(QuorumSettings settings)
 
     public bool IsOf(StackOwner owner) => Describe(owner) == Cluster;
 
-    /// <param name="owner">Whose resources this stack has.</param>
+    /// <param name="owner">The cluster that the stack's resources belong to.</param>
     public void RequireSameCluster(StackOwner owner)
     {
         if (IsOf(owner)) return;
 
         throw new WrongStackException(
             $"The {Home} belongs to the cluster {Describe(owner)}, not to {Cluster}.",
-            $"for a cluster of its own, give stateBackend in {ProfileFile} a folder that no other repository uses\n"
-                + "if the stack's cluster is yours, correct ClusterName, DeployAccount and DeployRegion");
+            $"to deploy a separate cluster, set \"stateBackend\" in {ProfileFile} to a folder that no other repository uses\n"
+                + "if you meant the cluster that this stack belongs to, correct ClusterName, DeployAccount and DeployRegion");
     }
 
-    /// <param name="known">Where this cluster has its state; null when that is not known.</param>
+    /// <param name="known">The recorded location of this cluster's state, or null if unknown.</param>
     public void RequireSameHome(StackHome? known)
     {
         if (known?.MayBe(Home) == false)

@@ -38,7 +38,7 @@ internal sealed class EmbeddedBackend(QuorumSettings settings, IClock clock)
         return new(saved.Graph with { Resources = [.. resources.Values] }, pending);
     }
 
-    /// <param name="succeeded">Null before the call.</param>
+    /// <param name="succeeded">Null if the call has not been sent yet.</param>
     public void Note(PendingOperation operation, bool? succeeded) => File.AppendAllText(_journal, TextOf(new(operation, succeeded)));
 
     public Task SaveAsync(StackState state) => SaveAsync(new(JsonSerializer.Serialize(state.Graph, Indented), null), state.Pending);
@@ -56,7 +56,7 @@ internal sealed class EmbeddedBackend(QuorumSettings settings, IClock clock)
         File.Move($"{_journal}.new", _journal, overwrite: true);
     }
 
-    /// <summary>Holds the lock while the command runs. A run that is killed leaves it behind, as it does Pulumi's.</summary>
+    /// <summary>Holds the lock while the command runs. As with Pulumi, a killed run leaves the lock behind.</summary>
     public async Task LockedAsync(Func<Task> command)
     {
         if (File.Exists(_lock))

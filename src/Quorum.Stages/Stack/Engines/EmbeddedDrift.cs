@@ -6,7 +6,7 @@ using Quorum.Stack.Graph;
 
 namespace Quorum.Stack.Engines;
 
-/// <summary>Treats what others have changed on a resource as Pulumi and its provider do.</summary>
+/// <summary>Handles changes that others made to a resource in the same way as Pulumi and its AWS provider.</summary>
 internal static class EmbeddedDrift
 {
     /// <summary>Returns the inputs that a refresh finds, without the ignored tags and changes.</summary>
@@ -22,7 +22,9 @@ internal static class EmbeddedDrift
         return JsonSerializer.SerializeToElement(inputs);
     }
 
-    /// <summary>Returns what the account has after an update. The provider removes only what the stack knows of.</summary>
+    /// <summary>
+    /// Returns a resource as it will be in the account after an update. The provider removes only values that the stack has recorded.
+    /// </summary>
     public static GraphResource Updated(GraphResource known, GraphResource inTheAccount, GraphResource wanted)
     {
         var inputs = JsonObject.Create(wanted.Inputs)!;

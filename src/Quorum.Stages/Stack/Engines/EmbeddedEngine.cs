@@ -12,9 +12,9 @@ namespace Quorum.Stack.Engines;
 
 /// <summary>
 /// A stack on the embedded AWS. The program runs in test mode, and its graph is applied by the rules of Pulumi's engine:
-/// one resource at a time, with protection, pending operations and a lock. It plans a replacement, and carries it out in place.
+/// one resource at a time, with protection, pending operations and a lock. A planned replacement is applied as an in-place update.
 /// </summary>
-/// <param name="writes">False for a run that only looks. The embedded AWS need not answer it.</param>
+/// <param name="writes">False for a read-only run, which also works while the embedded AWS is down.</param>
 internal sealed class EmbeddedEngine(QuorumSettings settings, bool writes, EmbeddedAccount account, IClock clock) : IStackEngine
 {
     private readonly EmbeddedBackend _backend = new(settings, clock);
@@ -145,7 +145,8 @@ internal sealed class EmbeddedEngine(QuorumSettings settings, bool writes, Embed
         var saved = await AppliedGraph.ReadAsync(settings, CancellationToken.None);
         var wanted = saved?.Identity == identity ? saved : new(await GraphExport.ExportAsync(_config!, settings.Profile), identity);
 
-        // A new build with the same graph updates nothing. Without its identity, each run would export the graph again.
+        // A new build that produces the same graph causes no update. Save the new identity anyway, or every later run would export the
+        // graph again.
         if (writes && wanted != saved && wanted.Json == saved?.Json) await AppliedGraph.SaveAsync(settings, wanted, CancellationToken.None);
         return _wanted ??= (wanted, wanted.Graph);
     }
@@ -161,7 +162,10 @@ internal sealed class EmbeddedEngine(QuorumSettings settings, bool writes, Embed
         return failure is null ? refreshed : throw failure;
     }
 
-    /// <summary>Every update of Pulumi drops the pending operations but the creates. One that fails still saves what it has read.</summary>
+    /// <summary>
+    /// Refreshes and saves the state. As in Pulumi, this drops all pending operations except creates, and saves the values that were read
+    /// even if the refresh fails.
+    /// </summary>
     private async Task<StackState> SaveRefreshAsync(StackState state, IReadOnlyList<string>? urns)
     {
         var creates = state.Pending.Where(operation => operation.Kind == Creating);
@@ -175,7 +179,7 @@ internal sealed class EmbeddedEngine(QuorumSettings settings, bool writes, Embed
     {
         if (_inTheAccount is null) return (state, null);
 
-        // Pulumi refreshes with the provider of the last update, so a key that is ignored only now is still read.
+        // Pulumi refreshes with the provider settings of the last update, so it still reads a tag that was just added to ignoreTags.
         var ignoredTags = StackTags.IgnoredBy(state.Graph);
         RefusedCallException? failure = null;
         var resources = state.Graph.Resources.Select(Read).OfType<GraphResource>().ToList();
@@ -191,7 +195,7 @@ internal sealed class EmbeddedEngine(QuorumSettings settings, bool writes, Embed
         }
     }
 
-    /// <returns>Null when the account has nothing of this id.</returns>
+    /// <returns>Null if the account has no resource with this id.</returns>
     private GraphResource? Refreshed(GraphResource resource, List<string> ignoredTags)
     {
         if (EntryOf(resource) is not { } found) return null;
@@ -200,7 +204,7 @@ internal sealed class EmbeddedEngine(QuorumSettings settings, bool writes, Embed
         var seen = EmbeddedDrift.Seen(resource with { IgnoreChanges = declared.IgnoreChanges }, found.Resource, ignoredTags);
         if (found.IsIntact) return resource with { Id = found.Resource.Id, Inputs = seen };
 
-        // The program has no such input, so the next update makes the resource whole again.
+        // Mark the damaged resource with an input that the program does not declare, so that the next update repairs it.
         var inputs = JsonObject.Create(seen)!;
         inputs["drift"] = true;
         return resource with { Id = found.Resource.Id, Inputs = JsonSerializer.SerializeToElement(inputs) };

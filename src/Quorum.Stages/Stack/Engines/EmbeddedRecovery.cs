@@ -5,13 +5,19 @@ using Quorum.Settings;
 
 namespace Quorum.Stack.Engines;
 
-/// <summary>Brings a stack and the embedded AWS together again, after a release up to format 4 or the loss of the graph's file.</summary>
+/// <summary>
+/// Reconciles a stack with the embedded AWS after an upgrade from a release with format 4 or older, or after the graph file was lost.
+/// </summary>
 internal sealed class EmbeddedRecovery(QuorumSettings settings, EmbeddedAccount account)
 {
-    /// <summary>The Destroy of those releases deleted the graph. The last of them left the names of what it kept in this file.</summary>
+    /// <summary>
+    /// The file in which an older release listed the resources that Destroy kept. Up to format 4, Destroy deleted the graph.
+    /// </summary>
     private readonly string _keptNames = Path.Combine(settings.LocalFolder, "kept-by-destroy.txt");
 
-    /// <summary>Returns the stack of a profile that has no graph: those resources of the account that its URNs name.</summary>
+    /// <summary>
+    /// Rebuilds the stack of a profile that has no graph file from the account's resources whose URNs belong to the profile.
+    /// </summary>
     public async Task<StackState> FindAsync(bool asksTheAccount, CancellationToken cancellation)
     {
         var listing = asksTheAccount ? await account.ListAsync(cancellation) : null;
@@ -21,10 +27,10 @@ internal sealed class EmbeddedRecovery(QuorumSettings settings, EmbeddedAccount 
         return resources.Count == 0 ? StackState.Missing : new(StackState.Missing.Graph with { Resources = resources }, []);
     }
 
-    /// <summary>Call this once the stack that was found is saved.</summary>
+    /// <summary>Deletes the list of kept resources. Call this after the rebuilt stack has been saved.</summary>
     public void Finish() => File.Delete(_keptNames);
 
-    /// <summary>Lists the account's resources. Returns null when a run that only looks cannot know them.</summary>
+    /// <summary>Lists the account's resources. Returns null if the run is read-only and the list is unavailable.</summary>
     public async Task<EmbeddedAccount.Entry[]?> ListAsync(StackState state, bool writes, CancellationToken cancellation)
     {
         try

@@ -7,63 +7,65 @@ using Quorum.Stack.Graph;
 namespace Quorum.Stack.Engines;
 
 /// <summary>
-/// One stack, on Pulumi or on the embedded AWS. An engine decides nothing. Each call that writes takes the stack's lock,
-/// and fails with a <see cref="StackException"/>.
+/// Runs operations on one stack, on Pulumi or on the embedded AWS. The caller makes all decisions. Each call that writes takes the stack's
+/// lock, and reports a failure as a <see cref="StackException"/>.
 /// </summary>
 internal interface IStackEngine : IDisposable
 {
     Task<StackState> ReadAsync(CancellationToken cancellation);
 
-    /// <summary>Creates the stack if it is missing, and gives it the configuration for the calls that follow.</summary>
+    /// <summary>Creates the stack if it is missing, and sets the configuration for later calls.</summary>
     Task ConfigureAsync(InfraConfig config, CancellationToken cancellation);
 
-    /// <param name="refresh">Compares with the account as it is now, and not as the stack remembers it.</param>
+    /// <param name="refresh">True to compare with the live resources instead of the saved state.</param>
     Task<StackPlan> PreviewAsync(bool refresh, CancellationToken cancellation);
 
     Task ApplyAsync(bool refresh, CancellationToken cancellation);
 
     Task DestroyAsync(IReadOnlyList<string> kept, CancellationToken cancellation);
 
-    /// <summary>Saves what the account has now. That ends pending updates and deletions, but no pending create.</summary>
-    /// <param name="urns">The resources to read, or null for all. The stack must have each of them.</param>
+    /// <summary>Reads the live resources into the state. This clears pending updates and deletions, but not pending creates.</summary>
+    /// <param name="urns">The resources to read, or null for all. Each must be in the stack.</param>
     Task RefreshAsync(IReadOnlyList<string>? urns, CancellationToken cancellation);
 
     Task UnprotectAsync(string urn, CancellationToken cancellation);
 
     Task MendAsync(StackMend mend, CancellationToken cancellation);
 
-    /// <summary>Removes everybody's locks, and stops no update.</summary>
+    /// <summary>Removes all locks, whoever holds them. This does not stop a running update.</summary>
     Task UnlockAsync();
 
     /// <exception cref="StageException">This engine cannot destroy a part of a stack.</exception>
     void RequirePartialDestroy();
 }
 
-/// <summary>An edit of the state alone. Like every import, it discards all pending operations.</summary>
+/// <summary>
+/// An edit of the stack's state that changes no AWS resource. Like every state import, it discards all pending operations.
+/// </summary>
 internal sealed record StackMend
 {
-    /// <summary>The resources that the stack has afterwards, each with its id in the account.</summary>
+    /// <summary>The existing resources to add to the state, each with its AWS id.</summary>
     public IReadOnlyList<GraphResource> Adopted { get; init; } = [];
 
     /// <summary>The URNs of adopted resources that from now on count as created by the stack.</summary>
     public IReadOnlyList<string> Proved { get; init; } = [];
 
-    /// <summary>The note that the stack has afterwards, if any.</summary>
+    /// <summary>The repair note to save in the stack, or null to remove the note.</summary>
     public RepairNote? Note { get; init; }
 
-    /// <summary>The keys of the tags that leave the state, although the account keeps them.</summary>
+    /// <summary>The keys of the tags to remove from the state. The tags remain on the AWS resources.</summary>
     public IReadOnlyList<string> ForgottenTags { get; init; } = [];
 
-    /// <summary>The URNs that get their protection back.</summary>
+    /// <summary>The URNs of the resources to protect again.</summary>
     public IReadOnlyList<string> Protected { get; init; } = [];
 
-    /// <summary>The URNs that leave the state, although the account keeps their resources.</summary>
+    /// <summary>The URNs to remove from the state. The resources remain in the account.</summary>
     public IReadOnlyList<string> Forgotten { get; init; } = [];
 }
 
 /// <param name="Steps">The steps that change a resource.</param>
 /// <param name="Same">The number of resources that stay as they are.</param>
-/// <param name="ChangesState">An output or a protection differs. That is no step, but only an update saves it.</param>
+/// <param name="ChangesState">True if an output or a protect flag changes. Such a change has no step, but still requires an update.</param>
 /// <param name="Blocked">The steps that the engine refuses until their resource's protection is lifted.</param>
 internal sealed record StackPlan(IReadOnlyList<PlannedStep> Steps, int Same, bool ChangesState, IReadOnlyList<PlannedStep> Blocked)
 {
@@ -72,25 +74,27 @@ internal sealed record StackPlan(IReadOnlyList<PlannedStep> Steps, int Same, boo
     public IReadOnlyList<InfraChange> Changes { get; init; } =
         [.. OnceEach(Steps).Select(step => new InfraChange($"{step.Operation}".ToLowerInvariant(), step.Type, step.Name))];
 
-    /// <summary>The keys of the tags that the resources to be updated have now.</summary>
+    /// <summary>The current tag keys of the resources that will be updated.</summary>
     public IReadOnlyList<string> PresentTags { get; init; } = [];
 
-    /// <summary>The tags that the updates take from their resources.</summary>
+    /// <summary>The tags that the updates will remove.</summary>
     public IReadOnlyList<(string Urn, string Key)> RemovedTags { get; init; } = [];
 
     /// <summary>The resources to be created, with the inputs that are known by now.</summary>
     public IReadOnlyList<GraphResource> Creates { get; init; } = [];
 
-    /// <summary>The resources that the stack has and the account has lost. Only a preview with a refresh finds them.</summary>
+    /// <summary>The resources that are in the state but no longer exist in the account. Only a preview with a refresh finds them.</summary>
     public IReadOnlyList<GraphResource> Gone { get; init; } = [];
 
-    /// <summary>The URNs of the resources that the account has in another way than the stack remembers.</summary>
+    /// <summary>The URNs of the resources whose live values differ from the saved state.</summary>
     public IReadOnlyList<string> Drifted { get; init; } = [];
 
-    /// <summary>What a person should know about the account, although it stops no update.</summary>
+    /// <summary>Warnings about the account that do not block the update.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
-    /// <summary>A replacement has three steps, and counts once. What an earlier one has left to delete counts as a deletion.</summary>
+    /// <summary>
+    /// Collapses the three steps of each replacement into one. A leftover delete step of an earlier replacement counts as a deletion.
+    /// </summary>
     public static IEnumerable<PlannedStep> OnceEach(IReadOnlyList<PlannedStep> steps) =>
         from step in steps
         let deletesTheOld = step.Operation == OperationType.DeleteReplaced
@@ -98,7 +102,7 @@ internal sealed record StackPlan(IReadOnlyList<PlannedStep> Steps, int Same, boo
         where !isAPart || !steps.Contains(step with { Operation = OperationType.Replace })
         select isAPart ? step with { Operation = deletesTheOld ? OperationType.Delete : OperationType.Create } : step;
 
-    /// <summary>Returns the plan as it is once these resources are adopted and not created.</summary>
+    /// <summary>Returns a copy of the plan in which these resources are adopted instead of created.</summary>
     public StackPlan Adopting(IReadOnlyList<GraphResource> resources)
     {
         var names = resources.Select(resource => resource.Name).ToHashSet();
@@ -110,7 +114,7 @@ internal sealed record StackPlan(IReadOnlyList<PlannedStep> Steps, int Same, boo
         };
     }
 
-    /// <summary>Sums up two updates of one run. A resource that both change counts once, with its later step.</summary>
+    /// <summary>Combines two plans of one run. If both plans change a resource, only the later step counts.</summary>
     public StackPlan Then(StackPlan next)
     {
         var changedLater = next.Steps.Select(step => step.Name).ToHashSet();

@@ -4,9 +4,9 @@ using System.Globalization;
 namespace Quorum.Stack.Engines;
 
 /// <summary>
-/// Interrupts a child process unless it has been interrupted already. Ctrl+C in a terminal reaches the whole process
-/// group, but a cancelled job signals only this process, and a handler cannot tell which it was. So a waiting shell of
-/// the same group sends the interrupt: after a signal to the group, that shell is gone.
+/// Sends SIGINT to a child process, unless the child has already received it. Ctrl+C in a terminal signals the entire process group, but a
+/// cancelled job signals only this process, and a signal handler cannot distinguish the two. A helper shell in the same group therefore
+/// sends the signal. If the entire group was signalled, that shell has already exited and sends nothing.
 /// </summary>
 internal sealed class InterruptRelay : IDisposable
 {
@@ -21,7 +21,7 @@ internal sealed class InterruptRelay : IDisposable
     internal int? ShellId => _shell?.Id;
 
     /// <param name="arguments">
-    /// Parts of the command line that tell the child from this process's other children.
+    /// Parts of the command line that distinguish the child from other child processes.
     /// </param>
     public async Task InterruptAsync(params string[] arguments)
     {
@@ -36,7 +36,7 @@ internal sealed class InterruptRelay : IDisposable
         }
         catch (IOException)
         {
-            // The signal that ended the shell has reached the child too.
+            // The signal that terminated the shell has also reached the child.
         }
         await _shell.WaitForExitAsync();
     }

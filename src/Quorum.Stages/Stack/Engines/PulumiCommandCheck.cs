@@ -12,7 +12,7 @@ public static class PulumiCommandCheck
     public static readonly Version OldestToExclude = new(3, 158, 0);
 
     private const string Remedy =
-        "Install it: https://www.pulumi.com/docs/install, then make sure that `pulumi version` works in this terminal";
+        "Install the Pulumi CLI from https://www.pulumi.com/docs/install, then make sure that `pulumi version` works in this terminal";
 
     /// <exception cref="StageException">There is no <c>pulumi</c> on the PATH.</exception>
     public static void ThrowIfMissing(string? path)
@@ -29,9 +29,9 @@ public static class PulumiCommandCheck
     {
         oldest ??= Oldest;
         if (!Version.TryParse(version.TrimStart('v').Split('-', '+')[0], out var found))
-            throw new StageException($"The Pulumi CLI says its version is \"{version}\", which is not one.", Remedy);
+            throw new StageException($"The Pulumi CLI reports its version as \"{version}\", which is not a version number.", Remedy);
         if (found.Major != Oldest.Major || found < oldest)
             throw new StageException(
-                $"The Pulumi CLI is {found}; {who} needs {oldest} or newer, below {Oldest.Major + 1}.", Remedy);
+                $"The Pulumi CLI is version {found}, but {who} needs {oldest} or a newer {Oldest.Major}.x version.", Remedy);
     }
 }

@@ -69,19 +69,19 @@ internal sealed class PulumiEngine(QuorumSettings settings, bool writes, IProgre
 
     public Task RefreshAsync(IReadOnlyList<string>? urns, CancellationToken cancellation)
     {
-        // Without a target, Pulumi would read everything. The root resource is nothing in the account.
+        // Without a target, Pulumi would refresh everything. Always target the root resource, which has no counterpart in AWS.
         List<string> targets = urns is null ? [] : [.. _root, .. urns];
         return UpdateAsync(
             "refresh", listener => Stack.RefreshAsync(new() { Color = NoColor, Target = targets, OnEvent = listener }), cancellation);
     }
 
     public Task UnprotectAsync(string urn, CancellationToken cancellation) =>
-        RunAsync("lift a protection in", _ => Stack.State.UnprotectAsync(urn, cancellation));
+        RunAsync("unprotect a resource in", _ => Stack.State.UnprotectAsync(urn, cancellation));
 
     public async Task MendAsync(StackMend mend, CancellationToken cancellation)
     {
         var mended = PulumiExport.Mend(await _session.ExportAsync(Stack, cancellation), mend, clock.Now);
-        await RunAsync("mend", _ => Stack.ImportStackAsync(StackDeployment.FromJsonString(mended), CancellationToken.None));
+        await RunAsync("repair", _ => Stack.ImportStackAsync(StackDeployment.FromJsonString(mended), CancellationToken.None));
     }
 
     public Task UnlockAsync() => RunAsync("unlock", _ => Stack.CancelAsync(CancellationToken.None));
@@ -101,7 +101,9 @@ internal sealed class PulumiEngine(QuorumSettings settings, bool writes, IProgre
         if (_stack is not null) PulumiCommandCheck.ThrowIfTooOld(_stack.Workspace.PulumiVersion);
     }
 
-    /// <summary>The engine reads its configuration from this file, so even a preview writes it.</summary>
+    /// <summary>
+    /// Returns an action that restores the stack file. Even a preview must write that file, because Pulumi reads its configuration there.
+    /// </summary>
     private Action RememberStackFile()
     {
         var file = StackFile;

@@ -7,7 +7,7 @@ using Quorum.Stack.Graph;
 
 namespace Quorum.Stack.Engines;
 
-/// <summary>Collects the events of one command, and reads its plan and the causes of its failure from them.</summary>
+/// <summary>Collects the events of one Pulumi command, and derives the plan and the causes of a failure from them.</summary>
 internal sealed class PulumiEvents
 {
     private readonly ConcurrentQueue<PlannedStep> _steps = [];
@@ -18,10 +18,10 @@ internal sealed class PulumiEvents
     private volatile bool _changesOutputs, _changesProtection;
     private volatile int _same;
 
-    /// <summary>A provider may tell one error twice, so only the last of each resource counts.</summary>
+    /// <summary>The last error of each resource. Earlier errors are omitted because a provider may report the same error twice.</summary>
     public IReadOnlyList<string> Causes => [.. _errors.GroupBy(error => error.Urn).Select(errors => CauseOf(errors.Last()))];
 
-    /// <summary>A preview that meets a protection fails, and still sends its steps.</summary>
+    /// <summary>True if the preview failed only because of protected resources. Such a preview still reports its steps.</summary>
     public bool MetOnlyProtection => Blocked.Any() && _errors.All(IsAboutProtection);
 
     public IReadOnlyList<GraphResource> FailedCreates => [.. _failedCreates];
@@ -62,7 +62,7 @@ internal sealed class PulumiEvents
         if (told.ResourceOutputsEvent?.Metadata is not { Op: OperationType.Same, Old: { } old, New: { } now } done) return;
         if (old.Protect is true != now.Protect is true) _changesProtection = true;
 
-        // The root resource ends twice, and only its last event has the new outputs.
+        // Pulumi sends two outputs events for the root resource, and only the last contains the new outputs.
         if (done.Type == PulumiExport.RootType) _changesOutputs = !JsonElement.DeepEquals(OutputsOf(old), OutputsOf(now));
     }
 
@@ -85,8 +85,8 @@ internal sealed class PulumiEvents
     }
 
     /// <summary>
-    /// Compares the outputs that are inputs too. Although nothing has changed, a refresh rewrites some inputs, and fills in outputs
-    /// that other resources set, such as a role's policies.
+    /// Detects drift by comparing only the outputs that are also inputs. Other values are unreliable: even if nothing has changed, a
+    /// refresh rewrites some inputs and fills in outputs that other resources set, such as a role's policies.
     /// </summary>
     private static bool HasDrifted(StepEventStateMetadata old, StepEventStateMetadata now)
     {
@@ -96,7 +96,7 @@ internal sealed class PulumiEvents
         HashSet<string> ValuesOf(JsonElement outputs) => [.. names.SelectMany(name => LeavesOf(name, PulumiExport.At(outputs, name)))];
     }
 
-    /// <summary>Lists each value with its path. A missing value and an empty one both give nothing, and order does not count.</summary>
+    /// <summary>Lists each value with its path. Missing and empty values are skipped, and paths do not include array positions.</summary>
     private static IEnumerable<string> LeavesOf(string path, JsonElement value) => value.ValueKind switch
     {
         JsonValueKind.Object => value.EnumerateObject().SelectMany(member => LeavesOf($"{path}.{member.Name}", member.Value)),

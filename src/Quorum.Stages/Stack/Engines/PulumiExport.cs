@@ -5,17 +5,19 @@ using Quorum.Stack.Graph;
 
 namespace Quorum.Stack.Engines;
 
-/// <summary>Reads and mends the document of <c>pulumi stack export</c>.</summary>
+/// <summary>Reads and repairs the output of <c>pulumi stack export</c>.</summary>
 internal static class PulumiExport
 {
     public const string RootType = "pulumi:pulumi:Stack";
 
     private const string Resources = "resources", Pending = "pending_operations";
 
-    /// <summary>The engine gives this time to what it creates or imports itself. No refresh or update adds it later.</summary>
+    /// <summary>
+    /// The timestamp that Pulumi sets only when it creates or imports a resource itself, and never in a later refresh or update.
+    /// </summary>
     private const string Created = "created";
 
-    /// <summary>The provider's notes on the shape of a resource's outputs. They are optional, and no longer fit after an edit.</summary>
+    /// <summary>The provider's optional metadata on the shape of a resource's outputs. Editing the outputs makes it invalid.</summary>
     private const string OutputShapes = "__pulumi_raw_state_delta";
 
     public static StackState Read(JsonElement export)
@@ -31,7 +33,10 @@ internal static class PulumiExport
         return new(graph, [.. pending]) { Owner = StackOwner.Of(export), Outputs = found.DistinctBy(each => each.Urn).ToDictionary() };
     }
 
-    /// <summary>Pulumi's own <c>refresh --import-pending-creates</c> would drop the entries, and adopt nothing.</summary>
+    /// <summary>
+    /// Applies a repair to the exported state. Pulumi's own <c>refresh --import-pending-creates</c> cannot be used, because it would drop
+    /// the pending entries without adopting the resources.
+    /// </summary>
     public static string Mend(JsonElement export, StackMend mend, DateTimeOffset now)
     {
         var document = JsonObject.Create(export)!;
@@ -48,7 +53,7 @@ internal static class PulumiExport
         foreach (var resource in resources) Edit(resource!, mend, now);
         return document.ToJsonString();
 
-        // A successor takes the place of the former resource, because each entry must stand before those that need it.
+        // An existing entry with the same URN is reused in place, because each entry must come before the entries that depend on it.
         void Adopt(GraphResource resource)
         {
             var entry = resources.FirstOrDefault(each => UrnOf(each) == resource.Urn)?.AsObject();
@@ -85,7 +90,9 @@ internal static class PulumiExport
         if (resource["outputs"] is JsonObject outputs && StackTags.Remove(outputs, mend.ForgottenTags)) outputs.Remove(OutputShapes);
     }
 
-    /// <summary>An entry can be older than later updates, and the engine refuses a state that refers to what is gone.</summary>
+    /// <summary>
+    /// Removes references to resources that later updates have deleted, because Pulumi rejects a state with such references.
+    /// </summary>
     private static void DropDeadReferences(JsonObject resource, JsonArray resources)
     {
         var urns = resources.Select(UrnOf).ToHashSet();
@@ -111,7 +118,7 @@ internal static class PulumiExport
         var type = Text(resource, "type") ?? "";
         var dependencies = List(At(resource, "dependencies")).Select(each => $"{each}").ToList();
 
-        // A provider is nothing in the account, and an external resource is only read.
+        // The stack owns neither providers, which do not exist in AWS, nor external resources, which it only reads.
         var isOwned = Is("custom") && !Is("external") && !type.StartsWith("pulumi:", StringComparison.Ordinal);
         return new(
             type, urn.Split("::")[^1], urn, Text(resource, "parent"), isOwned,

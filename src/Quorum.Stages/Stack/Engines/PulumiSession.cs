@@ -27,7 +27,7 @@ internal sealed class PulumiSession(QuorumSettings settings)
             EnvironmentVariables = new Dictionary<string, string?>
             {
                 ["PULUMI_SKIP_UPDATE_CHECK"] = "true",
-                // A clean checkout has no stack file that says how the state is encrypted. The state says it itself.
+                // A clean checkout has no stack file to specify how the state is encrypted, so let Pulumi read that from the state.
                 ["PULUMI_FALLBACK_TO_STATE_SECRETS_MANAGER"] = "true",
                 ["AWS_REGION"] = settings.Region,
             },
@@ -58,7 +58,7 @@ internal sealed class PulumiSession(QuorumSettings settings)
         }
     }
 
-    /// <summary>Returns the stack's state, with its secrets in the clear.</summary>
+    /// <summary>Returns the stack's state, with its secrets in plain text.</summary>
     public async Task<JsonElement> ExportAsync(WorkspaceStack stack, CancellationToken cancellation)
     {
         try
@@ -68,15 +68,15 @@ internal sealed class PulumiSession(QuorumSettings settings)
         }
         catch (CommandException failed)
         {
-            // The exception quotes the standard output, where a part of the export may stand.
+            // Omit the original exception: it quotes standard output, which may contain a part of the export and its secrets.
             throw new StackException(
                 $"Pulumi could not read the stack {settings.Profile}: {ErrorOutput(failed)}",
-                $"{ByHand("stack")} shows the same, with more detail");
+                $"to see the error in more detail, run {ByHand("stack")}");
         }
     }
 
-    /// <summary>The settings as the engine's configuration, with the keys that a person would set by hand. None is secret.</summary>
-    /// <param name="ignoredTagsBefore">The stack's file has such a list, which would stay unless it is set again.</param>
+    /// <summary>Converts the settings to Pulumi configuration, with the keys that a user would set manually. No value is secret.</summary>
+    /// <param name="ignoredTagsBefore">True if the stack file already has an ignoreTags list, which must then be overwritten.</param>
     public static Dictionary<string, ConfigValue> Configuration(InfraConfig config, bool ignoredTagsBefore = false)
     {
         var values = config.ToKeys().ToDictionary(pair => $"{InfraProgram.Project}:{pair.Key}", pair => new ConfigValue(pair.Value));
@@ -93,8 +93,8 @@ internal sealed class PulumiSession(QuorumSettings settings)
         return JsonSerializer.Serialize(new { keys = isPrefix[false], keyPrefixes = isPrefix[true].Select(prefix => prefix[..^1]) });
     }
 
-    /// <param name="verb">What Pulumi was to do with the stack.</param>
-    /// <param name="causes">What the engine's events say. Without any, the error output counts.</param>
+    /// <param name="verb">The operation that failed, such as "update".</param>
+    /// <param name="causes">The errors from Pulumi's events. If there are none, standard error is used instead.</param>
     public StackException Explain(string verb, CommandException failed, IReadOnlyList<string>? causes = null)
     {
         if (failed is ConcurrentUpdateException)
@@ -102,22 +102,23 @@ internal sealed class PulumiSession(QuorumSettings settings)
 
         if (failed.Message.Contains("PULUMI_ACCESS_TOKEN must be set", StringComparison.Ordinal))
             return new(
-                $"{InfraOptions.Parameter} names no stateBackend, and nobody is logged in to Pulumi's own service.",
-                $"name one, or log in: pulumi login, in Actions the secret PULUMI_ACCESS_TOKEN ({Advice.Docs("getting-to-aws")})",
+                $"{InfraOptions.Parameter} does not set stateBackend, and you are not logged in to Pulumi Cloud.",
+                $"set \"stateBackend\" in InfraOptions, or log in with `pulumi login` "
+                + $"(in GitHub Actions, set the secret PULUMI_ACCESS_TOKEN); see {Advice.Docs("getting-to-aws")}",
                 failed);
 
         var log = new ArtifactStore(settings.ArtifactsFolder, Redaction.Shared).WriteText("pulumi.log", failed.Message);
         return StackException.Of(
             $"Pulumi could not {verb} the stack {settings.Profile}",
             causes is [_, ..] ? causes : [ErrorOutput(failed)],
-            $"Pulumi's whole output is in {Path.GetRelativePath(settings.Root, log)}",
+            $"Pulumi's complete output is in {Path.GetRelativePath(settings.Root, log)}",
             failed);
     }
 
     private static string ErrorOutput(CommandException failed) =>
-        failed.Message.Split("\nstderr:") is [_, .., var errors] && errors.Trim() is [_, ..] text ? text : "it ended without a reason";
+        failed.Message.Split("\nstderr:") is [_, .., var errors] && errors.Trim() is [_, ..] text ? text : "the CLI reported no reason";
 
-    // Without the variable, the CLI would use the backend that the person last logged in to.
+    // Without PULUMI_BACKEND_URL, the CLI would use the backend that the user last logged in to.
     private string ByHand(string command)
     {
         var backend = settings.Infra.StateBackend is { Length: > 0 } url ? $"PULUMI_BACKEND_URL='{url}' " : "";
@@ -127,10 +128,10 @@ internal sealed class PulumiSession(QuorumSettings settings)
     private void CheckSecrets(Func<string, string?> environment)
     {
         var passphrase = settings.Infra.SecretsProvider is "" or "passphrase";
-        // Pulumi's own service keeps the key. With a state backend of your own the passphrase must be set, even when it is empty.
+        // Pulumi Cloud manages the encryption key itself. A self-managed backend requires the passphrase to be set, even if it is empty.
         if (passphrase && settings.Infra.StateBackend != "" && PassphraseVariables.All(name => environment(name) is null))
             throw new StageException(
-                $"The state backend {settings.Infra.StateBackend} needs a passphrase or a key to encrypt with.",
+                $"The state backend {settings.Infra.StateBackend} needs a passphrase or a key to encrypt the stack's secrets.",
                 StackException.WithoutPassphrase);
     }
 }

@@ -6,11 +6,11 @@ using Quorum.Provisioning;
 
 namespace Quorum.Stack.Engines;
 
-/// <summary>Runs a command of the engine with its progress, so that an interrupt leaves no lock behind.</summary>
+/// <summary>Runs a Pulumi command, reports its progress, and handles an interrupt so that no lock is left behind.</summary>
 internal sealed class PulumiUpdates(WorkspaceStack stack, IProgress<StageProgress> progress, IClock clock)
 {
     /// <summary>
-    /// An interrupt waits this long for the engine's first event. An earlier interrupt may end the CLI and leave the
+    /// How long to wait for Pulumi's first event before forwarding an interrupt. An earlier interrupt may terminate the CLI and leave the
     /// lock behind.
     /// </summary>
     private static readonly TimeSpan StartLimit = TimeSpan.FromSeconds(20);
@@ -19,7 +19,7 @@ internal sealed class PulumiUpdates(WorkspaceStack stack, IProgress<StageProgres
     /// Runs a refresh, an update or a destroy. When cancelled, the engine finishes the resources it is working on.
     /// </summary>
     /// <param name="update">
-    /// Gets the listener for the engine's events. It must pass on no token: the SDK would kill the CLI.
+    /// Starts the command with the given event listener. It must not pass a cancellation token, or the SDK would kill the CLI.
     /// </param>
     public async Task RunAsync(Func<Action<EngineEvent>, Task> update, PulumiEvents events, CancellationToken cancellation)
     {
@@ -45,7 +45,7 @@ internal sealed class PulumiUpdates(WorkspaceStack stack, IProgress<StageProgres
             await running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (!running.IsCompletedSuccessfully)
                 throw new OperationCanceledException(
-                    $"The update of {stack.Name} was stopped.", running.Exception, cancellation);
+                    $"The update of the stack {stack.Name} was stopped.", running.Exception, cancellation);
         }
     }
 
@@ -64,7 +64,7 @@ internal sealed class PulumiUpdates(WorkspaceStack stack, IProgress<StageProgres
     private static string VerbOf(OperationType operation) => operation switch
     {
         OperationType.CreateReplacement => "create the replacement",
-        OperationType.DeleteReplaced => "delete the old one",
+        OperationType.DeleteReplaced => "delete the old resource",
         _ => $"{operation}".ToLowerInvariant(),
     };
 

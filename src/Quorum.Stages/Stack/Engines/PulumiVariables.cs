@@ -17,17 +17,17 @@ internal static class PulumiVariables
 
     private static readonly string[] HarmfulSwitches =
     [
-        // A killed update would leave resources that the state does not have.
+        // With this variable, a killed update would leave resources that are not in the state.
         "PULUMI_SKIP_CHECKPOINTS",
 
-        // An update would keep changing resources after a step has failed.
+        // With this variable, an update would keep changing resources after a step has failed.
         "PULUMI_CONTINUE_ON_ERROR",
 
-        // The guards rely on how the engine compares, previews and refreshes.
+        // These variables change how Pulumi compares, previews and refreshes, and the guards rely on the default behaviour.
         "PULUMI_DISABLE_PROVIDER_PREVIEW", "PULUMI_ENABLE_LEGACY_DIFF", "PULUMI_ENABLE_LEGACY_REFRESH_DIFF", "PULUMI_RUN_PROGRAM",
     ];
 
-    /// <summary>Returns the names of the harmful variables that this process has.</summary>
+    /// <summary>Returns the names of the harmful variables that are set in this process.</summary>
     public static IEnumerable<string> Harmful() =>
         Environment.GetEnvironmentVariables().Keys.Cast<string>().Where(IsHarmful).Order(StringComparer.Ordinal);
 

@@ -7,12 +7,12 @@ using Quorum.Stack.Graph;
 namespace Quorum.Stack.Engines;
 
 /// <summary>
-/// What an unfinished repair still has to do. An import discards Pulumi's pending operations, so this is kept in an output of the
-/// stack, where one import saves it together with the resources that it is about.
+/// The remaining work of an unfinished repair. A state import discards Pulumi's pending operations, so the work is recorded in a stack
+/// output instead. A single import then saves both the note and the affected resources.
 /// </summary>
-/// <param name="Creates">The creates that have failed, and that AWS may have carried out.</param>
-/// <param name="Stale">The URNs that must be refreshed before a plan is made.</param>
-/// <param name="OwnTags">The tag keys that the state had before the repair. A refresh adds those of others.</param>
+/// <param name="Creates">The resources whose creation failed, but which AWS may have created anyway.</param>
+/// <param name="Stale">The URNs that must be refreshed before planning.</param>
+/// <param name="OwnTags">The tag keys that were in the state before the repair. A refresh also adds tags that others have set.</param>
 internal sealed record RepairNote(IReadOnlyList<GraphResource> Creates, IReadOnlyList<string> Stale, IReadOnlyList<string> OwnTags)
 {
     private const string Output = "quorumRepair";
@@ -23,7 +23,7 @@ internal sealed record RepairNote(IReadOnlyList<GraphResource> Creates, IReadOnl
     public static RepairNote? In(ResourceGraph stack) =>
         PulumiExport.Text(stack.Outputs, Output) is { } text ? JsonSerializer.Deserialize<RepairNote>(text, JsonFormats.Strict) : null;
 
-    /// <summary>Returns the stack's note, or a new one with nothing to do.</summary>
+    /// <summary>Returns the stack's repair note, or an empty note if the stack has none.</summary>
     public static RepairNote For(ResourceGraph stack) => In(stack) ?? new([], [], [.. StackTags.KeysOf(stack.Resources)]);
 
     /// <param name="note">Null removes the note.</param>
@@ -33,7 +33,7 @@ internal sealed record RepairNote(IReadOnlyList<GraphResource> Creates, IReadOnl
         else outputs[Output] = JsonSerializer.Serialize(note with { Creates = [.. note.Creates.Select(NoSecrets)] }, JsonFormats.Strict);
     }
 
-    // The output is not encrypted, and no lookup needs a secret.
+    // Remove secret inputs, because the note is not encrypted and no lookup needs them.
     private static GraphResource NoSecrets(GraphResource resource)
     {
         JsonProperty[] all = resource.Inputs.ValueKind == JsonValueKind.Object ? [.. resource.Inputs.EnumerateObject()] : [];

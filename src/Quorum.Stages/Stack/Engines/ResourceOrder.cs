@@ -4,7 +4,7 @@ namespace Quorum.Stack.Engines;
 
 internal static class ResourceOrder
 {
-    /// <summary>Puts each resource after those that it needs. To need a component is to need all that is in it.</summary>
+    /// <summary>Sorts each resource after its dependencies. A dependency on a component includes all of the component's children.</summary>
     public static IEnumerable<GraphResource> Of(ResourceGraph graph)
     {
         var byUrn = graph.Resources.ToDictionary(resource => resource.Urn);
@@ -12,7 +12,7 @@ internal static class ResourceOrder
         var seen = new HashSet<string>();
         var ordered = new List<GraphResource>();
 
-        // Components and the subnets of a given network come first. They are there before anything is made.
+        // Components and the subnets of an existing network come first, because they exist before any resource is created.
         foreach (var resource in graph.Resources.OrderBy(resource => resource.Custom)) Add(resource);
         return ordered;
 

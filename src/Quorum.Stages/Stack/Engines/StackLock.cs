@@ -10,7 +10,7 @@ namespace Quorum.Provisioning;
 /// </summary>
 public sealed partial record StackLock(string User, string Host, int Pid, DateTimeOffset? Since)
 {
-    /// <summary>Every holder that the message names.</summary>
+    /// <summary>Returns every lock holder that the message lists.</summary>
     public static IReadOnlyList<StackLock> FindAll(string message) =>
     [
         .. Pattern().Matches(message).Select(match => new StackLock(
@@ -22,7 +22,10 @@ public sealed partial record StackLock(string User, string Host, int Pid, DateTi
                 : null)),
     ];
 
-    /// <summary>False also when the message counts a lock whose holder cannot be read.</summary>
+    /// <summary>
+    /// Returns true if every lock belongs to an exited process of this user on this machine. Returns false if the holder of any lock cannot
+    /// be parsed.
+    /// </summary>
     public static bool AreAllOwnAndStale(string message)
     {
         var (user, host, _, _) = OfThisProcess(since: null);
@@ -32,12 +35,12 @@ public sealed partial record StackLock(string User, string Host, int Pid, DateTi
 
     internal static StackLock OfThisProcess(DateTimeOffset? since)
     {
-        // The names as Pulumi writes them. Environment.MachineName ends at the first dot.
+        // Use the same user and host names as Pulumi. Environment.MachineName would cut the host name at the first dot.
         var user = OperatingSystem.IsWindows() ? $@"{Environment.UserDomainName}\{Environment.UserName}" : Environment.UserName;
         return new(user, Dns.GetHostName(), Environment.ProcessId, since);
     }
 
-    /// <summary>True when the lock has the name of this user and machine, and no process here has its id.</summary>
+    /// <summary>Returns true if this user created the lock on this machine, and its process is no longer running.</summary>
     public bool IsOwnAndStale(string user, string host, Func<int, bool> isAlive) => User == user && Host == host && !isAlive(Pid);
 
     public override string ToString() => $"{User}@{Host} (pid {Pid}){(Since is { } since ? $" since {since:u}" : "")}";

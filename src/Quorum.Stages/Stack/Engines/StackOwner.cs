@@ -6,27 +6,28 @@ using static Quorum.Stack.Graph.AwsTypes;
 namespace Quorum.Stack.Engines;
 
 /// <summary>
-/// Says whose resources a stack has. The outputs cannot say it, because a first update that fails has none.
+/// The cluster that a stack's resources belong to. This is read from the resources, because a stack whose first update failed has no
+/// outputs.
 /// </summary>
-/// <param name="Account">Null when the stack does not say it.</param>
-/// <param name="Region">Null when the stack does not say it.</param>
-/// <param name="HasEcsCluster">The stack has the ECS cluster, or an interrupted update was creating it.</param>
+/// <param name="Account">Null if the stack does not record the account.</param>
+/// <param name="Region">Null if the stack does not record the region.</param>
+/// <param name="HasEcsCluster">True if the stack contains the ECS cluster, or an interrupted update was creating it.</param>
 internal sealed record StackOwner(string Cluster, string? Account, string? Region, bool HasEcsCluster)
 {
     private const int RegionInArn = 3, AccountInArn = 4;
 
-    /// <param name="export">It has secrets in the clear, so it belongs in no message.</param>
-    /// <returns>Null when the stack has nothing of any cluster.</returns>
+    /// <param name="export">The exported state. It contains secrets in plain text, so never include it in a message.</param>
+    /// <returns>Null if no resource in the stack has a cluster tag.</returns>
     public static StackOwner? Of(JsonElement export)
     {
         var pending = Items(export, "pending_operations").Select(operation => At(operation, "resource"));
         var resources = Items(export, "resources").Concat(pending).ToList();
 
-        // What a repair has imported may still turn out to be another cluster's.
+        // A resource that a repair has imported may still turn out to belong to another cluster.
         var ofCreated = resources.Where(resource => !IsAdopted(resource)).Select(ClusterOf).OfType<string>().ToHashSet();
         if (ofCreated.Count > 0) resources.RemoveAll(resource => ClusterOf(resource) is { } other && !ofCreated.Contains(other));
 
-        // The ECS cluster or a volume speaks for the stack, because a team may add resources in other regions.
+        // Prefer to read the owner from the ECS cluster or a volume, because a team may add resources in other regions.
         var witness = resources
             .Where(resource => ClusterOf(resource) is not null)
             .OrderByDescending(resource => Text(resource, "type") == EcsCluster)
@@ -34,7 +35,7 @@ internal sealed record StackOwner(string Cluster, string? Account, string? Regio
             .FirstOrDefault();
         if (ClusterOf(witness) is not { } cluster) return null;
 
-        // A pending resource has no ARN, and a bucket's names no place. Their provider knows it.
+        // Fall back to the provider's settings: a pending resource has no ARN, and a bucket's ARN has no account or region.
         var provider = resources.Find(each => $"{Text(each, "urn")}::{Text(each, "id")}" == Text(witness, "provider"));
         var account = PartOfArn(witness, AccountInArn) ?? OnlyAccountOf(provider);
         var region = PartOfArn(witness, RegionInArn) ?? Text(provider, "inputs", "region");

@@ -4,9 +4,9 @@ using Quorum.Provisioning;
 
 namespace Quorum.Stack.Engines;
 
-/// <summary>What a stack has. Inputs may hold secrets in the clear, so they belong in no message.</summary>
-/// <param name="Graph">Its outputs may be older or newer than its resources.</param>
-/// <param name="Pending">The calls that were under way when a run died. AWS may or may not have carried each one out.</param>
+/// <summary>The saved state of a stack. Inputs may contain secrets in plain text, so never include them in a message.</summary>
+/// <param name="Graph">The resources and outputs. The outputs may be older or newer than the resources.</param>
+/// <param name="Pending">The calls that were in progress when a run was killed. AWS may or may not have completed each call.</param>
 internal sealed record StackState(ResourceGraph Graph, IReadOnlyList<PendingOperation> Pending)
 {
     public static StackState Missing { get; } =
@@ -14,16 +14,16 @@ internal sealed record StackState(ResourceGraph Graph, IReadOnlyList<PendingOper
 
     public bool Exists { get; private init; } = true;
 
-    /// <summary>Null when the stack has nothing of any cluster, and on the embedded AWS, which holds only one.</summary>
+    /// <summary>Null if no resource in the stack has a cluster tag. Always null on the embedded AWS, which has only one cluster.</summary>
     public StackOwner? Owner { get; init; }
 
-    /// <summary>By URN, what the provider last read of each resource. Null where the graph's inputs are that already.</summary>
+    /// <summary>The values that the provider last read for each URN. Null if the graph's inputs already contain these values.</summary>
     public IReadOnlyDictionary<string, JsonElement>? Outputs { get; init; }
 
     public IEnumerable<string> PendingDeletes =>
         Pending.Where(operation => operation.Kind == PendingOperation.Deleting).Select(operation => operation.Resource.Urn);
 
-    /// <summary>The creates whose result is unknown: those that Pulumi lists, and those that a repair has noted.</summary>
+    /// <summary>The resources that may or may not have been created, from Pulumi's pending operations and from the repair note.</summary>
     public IEnumerable<GraphResource> PendingCreates =>
         Pending.Where(operation => operation.Kind == PendingOperation.Creating).Select(operation => operation.Resource)
             .Concat(RepairNote.In(Graph)?.Creates ?? [])

@@ -3,30 +3,33 @@ using Quorum.Stack.Graph;
 
 namespace Quorum.Stack.Finding;
 
-/// <summary>What the account may have of a resource whose create has no known end.</summary>
-/// <param name="Ids">As <c>pulumi import</c> takes them.</param>
-/// <param name="Doubt">Says why it must not be adopted.</param>
+/// <summary>The result of searching the account for a resource that may or may not have been created.</summary>
+/// <param name="Ids">The ids of the matches, in the format of <c>pulumi import</c>.</param>
+/// <param name="Doubt">The reason why the resource must not be adopted, if any.</param>
 internal sealed record Found(IReadOnlyList<string> Ids, string? Doubt = null)
 {
     public static Found Unknown { get; } = new([], "Quorum cannot look it up");
 
-    /// <summary>The id was made from the inputs, so the account has at most one such thing.</summary>
+    /// <summary>True if the id was derived from the inputs, which means that at most one such resource exists.</summary>
     public bool IsAName { get; init; }
 }
 
 internal delegate Task<Found> Finder(Lookup lookup, GraphResource resource);
 
-/// <summary>Says for each type of the graph how a resource is found again from its inputs.</summary>
+/// <summary>Defines, for each resource type, how to find an existing resource from its inputs.</summary>
 internal static class Finders
 {
-    /// <summary>Anybody can have taken a name. So what these find stays only if <see cref="Ownership"/> proves it.</summary>
+    /// <summary>
+    /// The finders that search by name. Anyone could have used the same name, so a match stays in the stack only if <see cref="Ownership"/>
+    /// confirms that it belongs to this cluster.
+    /// </summary>
     public static IReadOnlyDictionary<string, Finder> ByName { get; } = new Dictionary<string, Finder>
     {
         ["aws:lb/listener:Listener"] = (lookup, listener) => lookup.ListenerAsync(listener),
         ["aws:lb/loadBalancer:LoadBalancer"] = (lookup, balancer) => lookup.BalancingAsync("LoadBalancer", balancer),
         ["aws:lb/targetGroup:TargetGroup"] = (lookup, targets) => lookup.BalancingAsync("TargetGroup", targets),
 
-        // The id follows from the inputs. If AWS has no such thing, the refresh after the adoption drops it again.
+        // These ids are derived from the inputs. If the resource does not exist, the refresh after adoption removes it from the state.
         [AwsTypes.Group] = Named("{name}"),
         ["aws:cloudwatch/dashboard:Dashboard"] = Named("{dashboardName}"),
         [AwsTypes.LogGroup] = Named("{name}"),
@@ -54,7 +57,7 @@ internal static class Finders
 
     public static IReadOnlyDictionary<string, Finder> ByType { get; } = new Dictionary<string, Finder>(ByName)
     {
-        // These get their tags in the call that creates them.
+        // These resources are tagged by the call that creates them.
         [AwsTypes.Volume] = Tagged("DescribeVolumes", "volumeId"),
         [AddressQuota.Type] = Tagged("DescribeAddresses", "allocationId"),
         ["aws:ec2/internetGateway:InternetGateway"] = Tagged("DescribeInternetGateways", "internetGatewayId"),
@@ -67,14 +70,14 @@ internal static class Finders
         ["aws:ec2/vpcEndpoint:VpcEndpoint"] = Tagged("DescribeVpcEndpoints", "vpcEndpointId"),
         ["aws:ec2/vpcEndpointService:VpcEndpointService"] = Tagged("DescribeVpcEndpointServiceConfigurations", "serviceId"),
 
-        // These get their tags later, or cannot be listed by them.
+        // These resources are tagged after creation, or cannot be listed by tag.
         ["aws:ec2/routeTableAssociation:RouteTableAssociation"] = (lookup, association) => lookup.AssociationAsync(association),
         [AwsTypes.Key] = (lookup, key) => lookup.KeyAsync(key),
         ["aws:route53/zone:Zone"] = (lookup, zone) => lookup.ZoneAsync(zone),
         ["aws:vpc/securityGroupEgressRule:SecurityGroupEgressRule"] = (lookup, rule) => lookup.RuleAsync(rule, isEgress: true),
         [AwsTypes.IngressRule] = (lookup, rule) => lookup.RuleAsync(rule, isEgress: false),
 
-        // SNS lists no id before the confirmation. A second subscription of an address is the same as the first.
+        // SNS lists no id until a subscription is confirmed. Subscribing the same address again creates no duplicate.
         ["aws:sns/topicSubscription:TopicSubscription"] = (_, _) => Task.FromResult(new Found([])),
     };
 

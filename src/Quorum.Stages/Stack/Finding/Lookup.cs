@@ -8,8 +8,10 @@ using static Quorum.Clients.Aws.QueryCall;
 
 namespace Quorum.Stack.Finding;
 
-/// <summary>Asks AWS for one resource. Most calls use no SDK, because a NuGet feed may lack the packages of their services.</summary>
-/// <param name="clientOf">Makes a client that signs for a service, and has its address.</param>
+/// <summary>
+/// Looks up one resource in AWS. Most calls use plain HTTP, because a NuGet feed may lack the SDK package for the service.
+/// </summary>
+/// <param name="clientOf">Creates an HTTP client that sends signed requests to the given AWS service.</param>
 internal sealed class Lookup(
     Func<string, HttpClient> clientOf, Func<IAmazonKeyManagementService> kms, string account, string region, CancellationToken cancellation)
 {
@@ -17,7 +19,7 @@ internal sealed class Lookup(
 
     private static readonly string[] Ended = ["deleting", "deleted", "failed"];
 
-    /// <summary>Fails as <see cref="AwsFailures.Classify"/> does.</summary>
+    /// <summary>Searches the account for a resource. Throws the same exceptions as <see cref="AwsFailures.Classify"/>.</summary>
     public async Task<Found> FindAsync(GraphResource resource)
     {
         var isHere = (resource.Text("region") ?? region) == region;
@@ -26,7 +28,7 @@ internal sealed class Lookup(
         return await AwsFailures.Classify(resource.Name, () => finder(this, resource), cancellation);
     }
 
-    /// <param name="pattern">Has the names of inputs in braces.</param>
+    /// <param name="pattern">A template for the id, with input names in braces.</param>
     public Found Named(string pattern, GraphResource resource)
     {
         var parts = pattern.Split('{', '}').Select((part, place) => int.IsOddInteger(place) ? ValueOf(part) : part).ToList();
@@ -47,7 +49,7 @@ internal sealed class Lookup(
         var (name, cluster) = (resource.Text("tags", "Name"), resource.Text("tags", TaggedInstances.ClusterTag));
         if (name is null || cluster is null) return Found.Unknown;
 
-        // A volume that its slot has given up keeps its name.
+        // Also filter by the slot tag, because a volume that has been replaced keeps its Name tag.
         List<(string, string)> filters = [("tag:Name", name), ($"tag:{TaggedInstances.ClusterTag}", cluster)];
         if (resource.Tag(TaggedInstances.SlotTag) is { } slot) filters.Add(($"tag:{TaggedInstances.SlotTag}", slot));
 
@@ -55,13 +57,14 @@ internal sealed class Lookup(
         string[] place = ["vpcId", "subnetId", "availabilityZone"];
         items.RemoveAll(item => HasEnded(item) || place.Any(field => Differs(item, field)));
 
-        // No update makes a volume from an EBS snapshot. SlotVolumes decides about it.
+        // Skip volumes restored from an EBS snapshot. A stack update never creates those, and SlotVolumes handles them.
         items.RemoveAll(item => Text(item, "snapshotId") is [_, ..]);
 
-        // The provider removes a new security group's rule for all traffic in a second call, which no later update makes.
+        // The provider removes a new security group's allow-all egress rule in a second call. If that call was missed, no later update
+        // removes the rule.
         var outgoing = items.SelectMany(item => Find(item, "ipPermissionsEgress")?.Elements() ?? []);
         var isOpen = outgoing.Any(rule => Text(rule, "ipProtocol") == AnyProtocol);
-        return IdsOf(items, id) with { Doubt = isOpen ? "it is half made, and still lets all traffic out" : null };
+        return IdsOf(items, id) with { Doubt = isOpen ? "it was only partly created, and still allows all outbound traffic" : null };
 
         bool Differs(XElement item, string field) => Text(item, field) is { } found && (resource.Text(field) ?? found) != found;
     }
@@ -74,7 +77,7 @@ internal sealed class Lookup(
         var tables = await Ec2Async("DescribeRouteTables", ("route-table-id", table));
         var all = tables.SelectMany(each => Find(each, "associationSet")?.Elements() ?? []);
 
-        // The provider imports it by this pair, not by its id, and fails if it is not there.
+        // The provider imports an association as "subnet/table" instead of by id, and fails if the association does not exist.
         return new(all.Any(each => Text(each, "subnetId") == subnet) ? [$"{subnet}/{table}"] : []) { IsAName = true };
     }
 
@@ -93,7 +96,7 @@ internal sealed class Lookup(
         return IdsOf(same, "securityGroupRuleId");
     }
 
-    /// <param name="kind">As the service's calls and errors name it.</param>
+    /// <param name="kind">The resource type as the Elastic Load Balancing API spells it, such as "TargetGroup".</param>
     public async Task<Found> BalancingAsync(string kind, GraphResource resource) => resource.Text("name") is { } name
         ? IdsOf(await BalancingAsync(kind, "Names.member.1", name), $"{kind}Arn")
         : Found.Unknown;
@@ -104,7 +107,10 @@ internal sealed class Lookup(
         return IdsOf(all.Where(each => Text(each, "Port") == $"{listener.Number("port")}"), "ListenerArn");
     }
 
-    /// <summary>A VPC has at most one private zone of a name. Its tags come late, so its comment tells whose it is.</summary>
+    /// <summary>
+    /// Finds a private hosted zone by its name, which is unique within a VPC. The zone's comment identifies its owner, because tags are
+    /// added only after creation.
+    /// </summary>
     public async Task<Found> ZoneAsync(GraphResource zone)
     {
         if (zone.Input("vpcs") is not { ValueKind: JsonValueKind.Array } vpcs || vpcs.GetArrayLength() == 0) return Found.Unknown;
@@ -127,7 +133,9 @@ internal sealed class Lookup(
         return new(comment == zone.Text("comment") ? [id] : []);
     }
 
-    /// <summary>The description of a cluster's key has the cluster's name. That of a team's own key proves nothing.</summary>
+    /// <summary>
+    /// Finds the cluster's KMS key by its description, which ends with the cluster name. Other keys cannot be identified this way.
+    /// </summary>
     public async Task<Found> KeyAsync(GraphResource key)
     {
         var description = key.Text("description") ?? "";
@@ -150,7 +158,8 @@ internal sealed class Lookup(
         return new(ids);
     }
 
-    /// <returns>Null for a key that is being deleted, and for one whose policy shuts the caller out. Ours does not.</returns>
+    /// <returns>Null if the key is pending deletion, or if its policy denies access. The policy of the cluster's key allows
+    /// access.</returns>
     private async Task<string?> DescriptionAsync(string id)
     {
         try
@@ -197,7 +206,7 @@ internal sealed class Lookup(
         }
     }
 
-    // EC2 lists a deleted thing for a while, with its tags.
+    // EC2 continues to list a deleted resource and its tags for a while.
     private static bool HasEnded(XElement item) =>
         Ended.Contains(Text(item, "state") ?? Text(item, "status") ?? Text(item, "serviceState"), StringComparer.OrdinalIgnoreCase);
 

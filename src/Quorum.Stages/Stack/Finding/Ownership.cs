@@ -5,14 +5,14 @@ using Quorum.Stack.Engines;
 
 namespace Quorum.Stack.Finding;
 
-/// <summary>Proves that a resource which was found by its name alone is this cluster's.</summary>
+/// <summary>Verifies that a resource that was found only by its name belongs to this cluster.</summary>
 internal sealed class Ownership(ResourceGraph stack, string cluster)
 {
-    /// <summary>A resource without tags is a part of another one, which one of these inputs names.</summary>
+    /// <summary>The inputs through which a resource that has no tags refers to its parent resource.</summary>
     private static readonly string[] OwnerInputs = ["bucket", "role", "routeTableId", "targetKeyId", "zoneId"];
 
-    /// <summary>Returns the adopted resources of a state whose last refresh does not show that they are this cluster's.</summary>
-    /// <param name="declared">The stack before that refresh, which may have replaced the inputs.</param>
+    /// <summary>Returns the adopted resources that the last refresh could not confirm as belonging to this cluster.</summary>
+    /// <param name="declared">The stack before the refresh, because a refresh may overwrite the inputs.</param>
     public static List<GraphResource> UnprovedIn(StackState state, ResourceGraph declared, string cluster)
     {
         var ownership = new Ownership(state.Graph, cluster);
@@ -20,15 +20,15 @@ internal sealed class Ownership(ResourceGraph stack, string cluster)
         return [.. foundByName.Where(each => !ownership.IsProved(declared.ByUrn(each.Urn) ?? each, state.AsFound(each.Urn)!))];
     }
 
-    /// <summary>Returns the adopted resources that need a refresh: the unproved ones, and those that were never read.</summary>
+    /// <summary>Returns the adopted resources that need a refresh because they were never read or their owner is unconfirmed.</summary>
     public static IEnumerable<GraphResource> UnsettledIn(StackState state, string cluster)
     {
         var unread = state.Graph.Resources.Where(each => each.IsAdopted && state.Outputs?[each.Urn].ValueKind != JsonValueKind.Object);
         return unread.UnionBy(UnprovedIn(state, state.Graph, cluster), resource => resource.Urn);
     }
 
-    /// <param name="declared">The resource as the program wants it.</param>
-    /// <param name="found">The resource as the account has it.</param>
+    /// <param name="declared">The resource as declared by the Pulumi program.</param>
+    /// <param name="found">The resource as it exists in the account.</param>
     public bool IsProved(GraphResource declared, GraphResource found)
     {
         if (found.Tag(TaggedInstances.ClusterTag) is { } owner) return owner == cluster;
@@ -38,7 +38,7 @@ internal sealed class Ownership(ResourceGraph stack, string cluster)
         return found.Text("dashboardName") == cluster || owners.Any(name => HasOwner(name, found));
     }
 
-    // A bucket's parts have the bucket's name as their id too, but no tags.
+    // A bucket's policy and settings share the bucket's id. Only the bucket itself has the cluster tag.
     private bool HasOwner(string name, GraphResource part) => stack.Resources.Any(resource =>
         resource is { Custom: true }
         && resource.Urn != part.Urn

@@ -8,8 +8,8 @@ using Quorum.Settings;
 namespace Quorum.Stack.Graph;
 
 /// <summary>
-/// Each NAT gateway takes an Elastic IP, and a new account has five in a region. AWS would refuse the sixth in the
-/// middle of the update.
+/// Checks the Elastic IP quota before an update, so that the update does not fail halfway. Each NAT gateway needs one address, and the
+/// default quota is five per region.
 /// </summary>
 internal sealed class AddressQuota(IAmazonEC2 ec2, string region)
 {
@@ -17,8 +17,9 @@ internal sealed class AddressQuota(IAmazonEC2 ec2, string region)
 
     private const string Attribute = "vpc-max-elastic-ips", QuotaCode = "L-0263D0A3";
 
-    /// <param name="needed">Addresses that the plan creates. Pulumi releases old ones only at its end.</param>
-    /// <exception cref="StageException">The quota has no room for them.</exception>
+    /// <param name="needed">The number of addresses that the plan creates. Pulumi releases old addresses only at the end of an
+    /// update.</param>
+    /// <exception cref="StageException">The new addresses would exceed the quota.</exception>
     public async Task RequireAsync(int needed, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
         if (needed == 0) return;
@@ -31,19 +32,19 @@ internal sealed class AddressQuota(IAmazonEC2 ec2, string region)
 
         var request = $"aws service-quotas request-service-quota-increase --region {region} --service-code ec2 "
             + $"--quota-code {QuotaCode} --desired-value {used + needed}";
-        Remedy remedy = $"ask AWS for more: {request}";
+        Remedy remedy = $"request a higher quota: {request}";
         var oneGatewayFits = needed > 1 && used < quota;
         if (oneGatewayFits)
-            remedy = $"add natGateways=one to {InfraOptions.Parameter}: one gateway serves all zones\nor {remedy}";
+            remedy = $"set \"natGateways\": \"one\" in {InfraOptions.Parameter}, so that one gateway serves all zones\nor {remedy}";
 
         throw new StageException(
             $"The plan was stopped before anything changed. Its NAT gateways need {Words.Count(needed, "Elastic IP")}, "
-                + $"and the account uses {used} of its {quota} in {region}.",
+                + $"but the account already uses {used} of its quota of {quota} in {region}.",
             remedy);
     }
 
     /// <summary>
-    /// Returns null when AWS refuses, because a role that may not read addresses may still create them.
+    /// Returns null if AWS denies the request, because a role that cannot list addresses may still be allowed to create them.
     /// </summary>
     private Task<(int Used, int Quota)?> ReadOrNullAsync(
         IProgress<StageProgress> progress, CancellationToken cancellation) =>
@@ -63,7 +64,7 @@ internal sealed class AddressQuota(IAmazonEC2 ec2, string region)
         var attribute = account.AccountAttributes?.Find(each => each.AttributeName == Attribute);
         var quota = attribute?.AttributeValues?.FirstOrDefault();
 
-        // Addresses from a pool of the team's own, and those that a service manages, do not count.
+        // Addresses from the team's own pool (BYOIP) and service-managed addresses do not count toward the quota.
         var used = addresses.Addresses?.Count(each => each is { PublicIpv4Pool: "amazon", ServiceManaged: null }) ?? 0;
         return (used, quota is null ? int.MaxValue : int.Parse(quota.AttributeValue, CultureInfo.InvariantCulture));
     }

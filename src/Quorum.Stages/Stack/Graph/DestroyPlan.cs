@@ -47,8 +47,9 @@ public sealed record DestroyPlan(IReadOnlyList<string> Kept, IReadOnlyList<strin
                 new InputProblem(
                     "DeleteData",
                     string.Join('+', named),
-                    $"all of {string.Join(", ", masters)}, or fewer than half: "
-                        + $"{string.Join(" and ", left.Select(resource => resource.Name))} alone could never elect a master again"),
+                    $"specify all of {string.Join(", ", masters)}, or fewer than half of them. With only "
+                        + $"{string.Join(" and ", left.Select(resource => resource.Name))} left, "
+                        + "the cluster could never elect a master again"),
             ]);
 
         var kept = new HashSet<string>();

@@ -33,16 +33,16 @@ public static class DriftGuard
     private static readonly IReadOnlyDictionary<string, string> Guarded = new Dictionary<string, string>
     {
         [VolumeType] = "the slot's data would be lost",
-        ["aws:autoscaling/group:Group"] = "the slot's instance would be terminated without the roll's rules, and its node with it",
-        ["aws:ec2/instance:Instance"] = "the instance would be terminated while somebody may use it",
+        ["aws:autoscaling/group:Group"] = "the slot's instance and its node would be terminated without the safety checks of a roll",
+        ["aws:ec2/instance:Instance"] = "the instance would be terminated although it may be in use",
         ["aws:ecs/cluster:Cluster"] = "every task would be stopped at once",
         ["aws:s3/bucket:Bucket"] = "all snapshots would be lost",
-        ["aws:kms/key:Key"] = "everything encrypted with it would be unreadable",
-        ["aws:kms/alias:Alias"] = "whoever names the key by it, as Pulumi's state may, would no longer find it",
+        ["aws:kms/key:Key"] = "everything encrypted with this key would be unreadable",
+        ["aws:kms/alias:Alias"] = "anything that uses this alias, which may include Pulumi's state, would no longer find the key",
         ["aws:route53/zone:Zone"] = "the nodes would no longer find each other",
         ["aws:iam/openIdConnectProvider:OpenIdConnectProvider"] = "no workflow could log in to this account any more",
         ["aws:ec2/vpc:Vpc"] = "every node would lose its network",
-        ["sg-slots"] = "it belongs to the VPC, and every node would move to another one at once",
+        ["sg-slots"] = "this security group is tied to the VPC, so every node would move to another VPC at the same time",
         [DeployRole] = "no workflow could deploy any more",
     };
 
@@ -55,9 +55,10 @@ public static class DriftGuard
         var findings = Check(plan, allowed);
         if (findings.Count == 0) return;
         throw new StageException(
-            "The plan was stopped before anything changed. It would destroy what cannot be "
+            "The plan was stopped before anything changed. It would destroy resources that cannot be "
                 + $"restored:{Environment.NewLine}{string.Join(Environment.NewLine, findings.Select(finding => $"  {finding}"))}",
-            $"if you mean it: {Advice.Again.With("--allow", string.Join('+', findings.Select(finding => finding.Step.Name).Distinct()))}");
+            $"if this is intended, run "
+                + $"{Advice.Again.With("--allow", string.Join('+', findings.Select(finding => finding.Step.Name).Distinct()))}");
     }
 
     /// <summary>The deploy role lacks the rights for these changes; it would find out in the middle of the update.</summary>
@@ -67,10 +68,10 @@ public static class DriftGuard
         var changes = ByHand(plan);
         if (changes.Count == 0) return;
         throw new StageException(
-            "The plan was stopped before anything changed. Only a person may change who has which rights, keys, and where the snapshots "
-                + $"are:{Environment.NewLine}"
+            "The plan was stopped before anything changed. The deploy role may not change permissions, keys or snapshot storage, "
+                + $"so an administrator must apply these changes:{Environment.NewLine}"
                 + string.Join(Environment.NewLine, changes.Select(step => $"  {step.Operation} {step.Type} {step.Name}")),
-            $"Log in as an administrator of the account and run it once: {Advice.ProvisionInfra.With("--profile", profile)}; then run the "
+            $"Log in as an administrator of the account and run {Advice.ProvisionInfra.With("--profile", profile)}; then run the "
                 + "deployment again");
     }
 

@@ -7,7 +7,7 @@ using Quorum.Settings;
 
 namespace Quorum.Stack.Graph;
 
-/// <summary>Refuses the changes of options that a cluster cannot live through. No <c>--allow</c> would make them work.</summary>
+/// <summary>Refuses option changes that would break an existing cluster. <c>--allow</c> cannot override these checks.</summary>
 internal static class FixedOptions
 {
     private const string Stopped = "The plan was stopped before anything changed.";
@@ -17,18 +17,24 @@ internal static class FixedOptions
         if (!plan.Any(step => step is { Name: "role-instance", Operation: OperationType.Replace })) return;
 
         throw new StageException(
-            $"{Stopped} IAM cannot change the path of a role, and the running nodes would lose their rights with the old roles.",
-            $"set iamPath in {InfraOptions.Parameter} back to what it was; {Advice.Docs("company-account")} says how to move");
+            $"{Stopped} IAM cannot change the path of a role. The roles would be replaced, "
+                + "and the running nodes would lose their permissions.",
+            $"set \"iamPath\" in {InfraOptions.Parameter} back to its previous value; "
+                + $"to move to another path, see {Advice.Docs("company-account")}");
     }
 
-    /// <summary>Another key replaces the volumes, which the drift guard sees. Without a key, the plan looks harmless.</summary>
+    /// <summary>
+    /// Refuses to remove kmsKey from an existing cluster. The drift guard catches a different key, which replaces the volumes, but a plan
+    /// that only removes the option appears harmless.
+    /// </summary>
     public static void RequireKeyToStay(ResourceGraph stack, InfraConfig config)
     {
         if (config.KmsKey != "aws" || stack.Named("key") is not null || !stack.OfType(AwsTypes.Volume).Any()) return;
         if (stack.Outputs.ValueKind != JsonValueKind.Object || StackSlots.Told(stack)?.KmsKeyArn is not { Length: > 0 } key) return;
 
         throw new StageException(
-            $"{Stopped} The volumes and secrets stay encrypted with {key}, and without kmsKey no slot may use that key.",
-            $"set kmsKey={key} in {InfraOptions.Parameter} again");
+            $"{Stopped} The volumes and secrets remain encrypted with the key {key}, "
+                + "but without the kmsKey option the slots would lose permission to use that key.",
+            $"set \"kmsKey\": \"{key}\" in {InfraOptions.Parameter} again");
     }
 }

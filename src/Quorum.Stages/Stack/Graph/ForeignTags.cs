@@ -4,8 +4,8 @@ using Quorum.Provisioning;
 
 namespace Quorum.Stack.Graph;
 
-/// <summary>Tells which tags belong to somebody else. Those are the tags whose keys the stack has never set.</summary>
-/// <param name="stack">Null when there is none, or when it is not known.</param>
+/// <summary>Identifies tags that others have added. A tag is foreign if the stack has never set its key.</summary>
+/// <param name="stack">Null if the stack does not exist or is unknown.</param>
 internal sealed class ForeignTags(InfraConfig declared, ResourceGraph? stack)
 {
     private readonly HashSet<string> _ownKeys = [.. TagRules.KeysOf(declared), .. StackTags.KeysOf(stack?.Resources ?? [])];
@@ -14,8 +14,10 @@ internal sealed class ForeignTags(InfraConfig declared, ResourceGraph? stack)
 
     public bool IsForeign(string pattern) => !_ownKeys.Any(key => TagRules.Covers(pattern, key));
 
-    /// <summary>Returns what the next update ignores. A key stays ignored, also when it is no longer declared.</summary>
-    /// <param name="noticed">Keys of others that were found since the last update.</param>
+    /// <summary>
+    /// Returns the tag keys that the next update ignores. A foreign key stays ignored even after it is removed from ignoreTags.
+    /// </summary>
+    /// <param name="noticed">The foreign tag keys found since the last update.</param>
     public string[] Ignored(params IEnumerable<string> noticed) =>
         [.. declared.IgnoreTags.Union(IgnoredBefore.Where(IsForeign)).Union(noticed).Order(StringComparer.Ordinal)];
 }

@@ -52,7 +52,7 @@ public static class GraphPolicies
         new("Imdsv2Required", Imdsv2),
         new("EncryptedAtRest", Encrypted),
         new("DeletionProtected", graph =>
-            Among(graph.Resources, each => Precious.Contains(each.Type) && !each.Protect, "can be deleted by mistake")),
+            Among(graph.Resources, each => Precious.Contains(each.Type) && !each.Protect, "is not protected against deletion")),
         new("NoUnexplainedWildcards", Wildcards),
         new("TagsComplete", Tags),
         new("SubnetsSpread", Spread),
@@ -75,11 +75,11 @@ public static class GraphPolicies
         string[] blocks = ["blockPublicAcls", "blockPublicPolicy", "ignorePublicAcls", "restrictPublicBuckets"];
         var closed = graph.OfType(BucketBlock).Where(block => blocks.All(name => block.Flag(name) == true))
             .Select(block => block.Text("bucket")).ToHashSet();
-        const string open = "lets the whole world in";
+        const string open = "allows inbound traffic from any address";
         return
         [
-            .. Among(graph.OfType(Subnet), each => each.Flag("mapPublicIpOnLaunch") == true, "gives public addresses to its machines"),
-            .. Among(graph.OfType(Template), GivesPublicAddress, "gives public addresses to its machines"),
+            .. Among(graph.OfType(Subnet), each => each.Flag("mapPublicIpOnLaunch") == true, "assigns public addresses to its instances"),
+            .. Among(graph.OfType(Template), GivesPublicAddress, "assigns public addresses to its instances"),
             .. Among(graph.OfType("aws:lb/loadBalancer:LoadBalancer"), each => each.Flag("internal") != true, "faces the internet"),
             .. Among(graph.OfType("aws:ec2/eip:Eip"), each => !nat.Contains(each.Id), "is a public address that belongs to no NAT gateway"),
             .. Among(
@@ -117,7 +117,7 @@ public static class GraphPolicies
     private static IEnumerable<(GraphResource, string)> Imdsv2(ResourceGraph graph) => Among(
         Machines(graph),
         each => each.Text("metadataOptions", "httpTokens") != "required",
-        "answers metadata requests without a token (IMDSv1)");
+        "allows metadata requests without a token (IMDSv1)");
 
     private static IEnumerable<(GraphResource, string)> Encrypted(ResourceGraph graph)
     {
@@ -132,7 +132,7 @@ public static class GraphPolicies
             .. Among(
                 graph.OfType(Logs).Concat(graph.OfType(Volume)),
                 each => ownKey && each.Text("kmsKeyId") is null,
-                "is not encrypted with the key that was asked for"),
+                "is not encrypted with the key that kmsKey specifies"),
         ];
     }
 
@@ -157,12 +157,12 @@ public static class GraphPolicies
                 var (actions, resources) = (Texts(statement, "Action"), Texts(statement, "Resource"));
                 if (actions.Contains("*")) yield return (resource, "allows every action");
                 else if (actions.Concat(resources).Any(item => item.Contains('*')) && !statement.TryGetProperty("Sid", out _))
-                    yield return (resource, $"allows {string.Join(", ", actions)} with a * and gives no reason in its Sid");
+                    yield return (resource, $"allows {string.Join(", ", actions)} with a wildcard (*), but has no Sid that explains why");
                 else if (resource.Type is RolePolicy or Policy
                     && !statement.TryGetProperty("Condition", out _)
                     && resources.Contains("*")
                     && actions.Any(action => action is "iam:*" or "sts:*" or "kms:*" or "s3:*"))
-                    yield return (resource, "allows everything of a service that grants rights, on everything");
+                    yield return (resource, "allows every action of IAM, STS, KMS or S3 on every resource");
             }
         }
     }
@@ -190,11 +190,11 @@ public static class GraphPolicies
         var zones = subnets.ToDictionary(subnet => subnet.Id!, subnet => subnet.Text(Zone));
         var slots = Slots(graph).ToArray();
         foreach (var group in slots.Where(group => group.Texts(Subnets).Count() != 1))
-            yield return (group, "is not bound to exactly one subnet, while its volume is bound to one zone");
+            yield return (group, "must use exactly one subnet, because its volume is bound to one zone");
         var perZone = slots.SelectMany(group => group.Texts(Subnets)).CountBy(subnet => zones.GetValueOrDefault(subnet) ?? "").ToArray();
-        if (perZone.Length is > 0 and < 3) yield return (slots[0], $"and all others are in {perZone.Length} zones only");
+        if (perZone.Length is > 0 and < 3) yield return (slots[0], $"the slots span only {perZone.Length} of the required 3 zones");
         else if (slots.GroupBy(NodeGroupOf).FirstOrDefault(IsUneven) is { } uneven)
-            yield return (uneven.First(), "and the others are not spread evenly over the zones");
+            yield return (uneven.First(), "the slots of this node group are not spread evenly over the zones");
 
         static string NodeGroupOf(GraphResource slot) => string.Join('-', slot.Tag(Slot)!.Split('-')[..^1]);
 
@@ -222,18 +222,19 @@ public static class GraphPolicies
             var slot = group.Tag(Slot);
             if (group.Number("minSize") != 1 || group.Number("maxSize") != 1 || group.Number("desiredCapacity") is not (null or 1))
                 yield return (group, "must have exactly one instance, because only one can attach the volume");
-            if (groups.Count(other => other.Tag(Slot) == slot) > 1) yield return (group, $"is not the only one with the slot {slot}");
+            if (groups.Count(other => other.Tag(Slot) == slot) > 1)
+                yield return (group, $"shares slot {slot} with another Auto Scaling group");
             if (groups.Count(other => other.TemplateId == group.TemplateId) > 1)
-                yield return (group, "shares its launch template, and so its slot's user data, with another");
+                yield return (group, "shares its launch template, including the slot's user data, with another Auto Scaling group");
             if (volumes[slot].ToArray() is not [var volume])
                 yield return (group, $"has {volumes[slot].Count()} data volumes instead of one");
             else if (group.Texts(Subnets).Any(subnet => zones.GetValueOrDefault(subnet) != volume.Text(Zone)))
-                yield return (group, "starts in another zone than its volume");
+                yield return (group, "launches its instance in a different zone from its volume");
         }
     }
 
     private static IEnumerable<(GraphResource, string)> UserDataFits(ResourceGraph graph) => Among(
         graph.OfType(Template).Where(template => template.Text("userData") is not null),
         each => !each.Input("userData")!.Value.TryGetBytesFromBase64(out var script) || script.Length > UserData.MaxBytes,
-        $"has user data that is not Base64, or more than {UserData.MaxBytes} bytes of it");
+        $"has user data that is not valid Base64 or is larger than {UserData.MaxBytes} bytes");
 }

@@ -171,7 +171,7 @@ public static class OutputsReader
         catch (JsonException missing)
         {
             throw new StageException(
-                $"The stack's outputs are not what infra/ exports: {missing.Message}", $"Run {Advice.ProvisionInfra}", missing);
+                $"The stack's outputs do not match the program in infra/: {missing.Message}", $"Run {Advice.ProvisionInfra}", missing);
         }
     }
 }

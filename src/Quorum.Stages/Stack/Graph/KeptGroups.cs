@@ -5,13 +5,13 @@ using Quorum.Settings;
 namespace Quorum.Stack.Graph;
 
 /// <summary>
-/// Adds to the settings what an update must not change in the slots' Auto Scaling groups: the purchase option of a group that has
-/// an instance, and the target groups that the team has attached.
+/// Preserves two properties of the slots' Auto Scaling groups during an update by copying them into the settings: the purchase option (Spot
+/// or On-Demand) of a group that has an instance, and the target groups that the team has attached.
 /// </summary>
 internal static class KeptGroups
 {
-    /// <summary>Asks Auto Scaling, because a roll or a person may have changed a group since the state was written.</summary>
-    /// <param name="signed">Makes a client that signs for a service.</param>
+    /// <summary>Reads the groups from Auto Scaling, because a roll or a user may have changed a group since the state was saved.</summary>
+    /// <param name="signed">Creates an HTTP client that signs requests for the given AWS service.</param>
     public static async Task<QuorumSettings> AddFromAccountAsync(
         QuorumSettings settings, ResourceGraph stack, Func<string, HttpClient> signed, CancellationToken cancellation)
     {
@@ -24,7 +24,7 @@ internal static class KeptGroups
         return Add(settings, stack, groups);
     }
 
-    /// <summary>Uses the state alone, for a preview that does not ask the account.</summary>
+    /// <summary>Reads the groups from the saved state, for a preview that does not query the account.</summary>
     public static QuorumSettings AddFromState(QuorumSettings settings, ResourceGraph stack)
     {
         var groups =
@@ -37,7 +37,7 @@ internal static class KeptGroups
         return Add(settings, stack, groups);
     }
 
-    /// <summary>Says whether this is the target group of the stack's load balancer.</summary>
+    /// <summary>Returns true if the ARN identifies the target group of the stack's load balancer.</summary>
     public static bool IsOurs(string arn, ResourceGraph stack) => HasName(arn, stack.Named("balancer-targets")?.Text("name"));
 
     private static bool HasName(string arn, string? name) => arn.Contains($":targetgroup/{name}/", StringComparison.Ordinal);
@@ -58,7 +58,7 @@ internal static class KeptGroups
         };
         return settings with { Infra = settings.Infra with { KeptSlots = kept.ToText() } };
 
-        // Releases up to 1.3.0 left our target group attached when they deleted it, so the stack may no longer have it.
+        // Also recognize Quorum's target group by name. Releases up to 1.3.0 deleted it from the stack without detaching it.
         bool IsOfTheTeam(string arn) => !IsOurs(arn, stack) && !HasName(arn, $"{settings.ClusterName}-es");
     }
 }

@@ -3,7 +3,7 @@ using Quorum.Infra;
 
 namespace Quorum.Stack.Graph;
 
-/// <summary>Where and as whom Kibana's task runs, and how people reach it.</summary>
+/// <summary>The stack outputs for Kibana: its task's role and network, and the address at which users reach it.</summary>
 internal sealed record KibanaOutputs(string ExecutionRoleArn, string SecurityGroupId, IReadOnlyList<string> SubnetIds)
 {
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
@@ -12,14 +12,14 @@ internal sealed record KibanaOutputs(string ExecutionRoleArn, string SecurityGro
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? BalancerDnsName { get; init; }
 
-    /// <summary>The ARN of the group behind our own balancer.</summary>
+    /// <summary>The ARN of the target group of the load balancer that Quorum creates for Kibana.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? TargetGroup { get; init; }
 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? TeamsTargetGroup { get; init; }
 
-    /// <summary>Null for the smallest task.</summary>
+    /// <summary>Null if the task has the smallest size.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? MemoryGiB { get; init; }
 

@@ -4,14 +4,14 @@ using Quorum.Stack.Graph;
 
 namespace Quorum.Provisioning;
 
-/// <summary>An embedded AWS holds one cluster: a second one would get the same instances and volumes.</summary>
+/// <summary>Limits an embedded AWS to one cluster, because a second cluster would get the same instances and volumes.</summary>
 public static class LocalClusterName
 {
     /// <summary>Returns the settings with the name of the existing cluster, if there is one.</summary>
     public static QuorumSettings Adopt(QuorumSettings settings) =>
         AppliedGraph.ClusterName(settings) is { } present ? settings with { ClusterName = present } : settings;
 
-    /// <exception cref="StageException">The profile's embedded AWS has a cluster of another name.</exception>
+    /// <exception cref="StageException">The profile's embedded AWS has a cluster with a different name.</exception>
     public static void Require(QuorumSettings settings)
     {
         var wanted = settings.ClusterName;

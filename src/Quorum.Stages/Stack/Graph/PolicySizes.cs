@@ -3,12 +3,12 @@ using Quorum.Provisioning;
 
 namespace Quorum.Stack.Graph;
 
-/// <summary>Finds policies that AWS would refuse for their size. It would do so in the middle of an update.</summary>
+/// <summary>Finds policies that exceed AWS's size limits, which would make an update fail halfway.</summary>
 internal static partial class PolicySizes
 {
     private const string InlinePolicy = "aws:iam/rolePolicy:RolePolicy";
 
-    /// <summary>A key's id is a UUID. No other id that a policy may name is longer.</summary>
+    /// <summary>The length of a KMS key id (a UUID), which is the longest id that a policy can refer to.</summary>
     private const int LongestId = 36;
 
     private static readonly Kind[] Kinds =
@@ -22,7 +22,7 @@ internal static partial class PolicySizes
         new("aws:sns/topic:Topic", "policy", 30_720, "a topic's policy"),
     ];
 
-    /// <summary>The ids of a graph are shorter than those that AWS gives.</summary>
+    /// <summary>The lengths of real AWS ids, which are longer than the placeholder ids in an exported graph.</summary>
     private static readonly Dictionary<string, int> IdLengths = new()
     {
         ["aws:ec2/vpc:Vpc"] = "vpc-0123456789abcdef0".Length,
@@ -42,7 +42,7 @@ internal static partial class PolicySizes
                 var length = together.Sum(resource => Length(resource.Text(kind.Input) ?? "", realLengths));
                 if (length <= kind.Limit) continue;
 
-                var problem = $"has {length} characters on AWS, which takes {kind.Limit} for {kind.Name}";
+                var problem = $"would have {length} characters on AWS, but the limit is {kind.Limit} for {kind.Name}";
                 yield return (together.First(), problem);
             }
     }
@@ -62,7 +62,7 @@ internal static partial class PolicySizes
     [GeneratedRegex(@"[\w-]+")]
     private static partial Regex Word { get; }
 
-    /// <param name="Input">The input that holds the document.</param>
-    /// <param name="Limit">The most characters that AWS accepts.</param>
+    /// <param name="Input">The input that contains the policy document.</param>
+    /// <param name="Limit">The maximum number of characters that AWS accepts.</param>
     private sealed record Kind(string Type, string Input, int Limit, string Name);
 }

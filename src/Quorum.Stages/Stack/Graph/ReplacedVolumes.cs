@@ -8,17 +8,19 @@ using static Quorum.Clients.Aws.TaggedInstances;
 namespace Quorum.Stack.Graph;
 
 /// <summary>
-/// A slot gives its volume up by tags alone: the volume loses the slot's tag and gets <see cref="Tag"/>. It is never deleted.
-/// The next update of the stack forgets it, and so makes a new one.
+/// Retires a slot's volume by replacing its slot tag with <see cref="Tag"/>. The volume is never deleted. The next stack update removes it
+/// from the state and creates a new volume.
 /// </summary>
 internal sealed class ReplacedVolumes(Func<IAmazonEC2> ec2, QuorumSettings settings)
 {
-    /// <summary>Its value is the name of the slot.</summary>
+    /// <summary>The tag that marks a retired volume. Its value is the slot name.</summary>
     public const string Tag = "quorum:former-slot";
 
     private const string Right = "ec2:DescribeVolumes";
 
-    /// <summary>The new tag comes first, so that a volume is never without both.</summary>
+    /// <summary>
+    /// Marks a volume as retired. The new tag is added before the slot tag is removed, so the volume always has at least one of them.
+    /// </summary>
     public async Task MarkAsync(string volume, string slot, CancellationToken cancellation)
     {
         var add = new CreateTagsRequest { Resources = [volume], Tags = [new(Tag, slot)] };
@@ -28,7 +30,9 @@ internal sealed class ReplacedVolumes(Func<IAmazonEC2> ec2, QuorumSettings setti
         await AwsFailures.Classify($"ec2:DeleteTags {volume}", () => ec2().DeleteTagsAsync(remove, cancellation), cancellation);
     }
 
-    /// <summary>Returns the stack's volumes that their slots have given up. An update would give them their tag back.</summary>
+    /// <summary>
+    /// Returns the retired volumes that are still in the stack. If they stayed there, an update would restore their slot tag.
+    /// </summary>
     public async Task<IReadOnlyList<GraphResource>> InAsync(ResourceGraph stack, CancellationToken cancellation)
     {
         if (!stack.OfType(AwsTypes.Volume).Any()) return [];
@@ -37,7 +41,7 @@ internal sealed class ReplacedVolumes(Func<IAmazonEC2> ec2, QuorumSettings setti
         return [.. slots.Select(slot => stack.Named(DriftGuard.VolumeOf(slot))).OfType<GraphResource>()];
     }
 
-    /// <summary>Returns the slots that have given a volume up, and have no other yet.</summary>
+    /// <summary>Returns the slots whose volume is retired and that have no new volume yet.</summary>
     private async Task<List<string>> SlotsWithoutAsync(CancellationToken cancellation)
     {
         var request = new DescribeVolumesRequest { Filters = [new($"tag:{ClusterTag}", [settings.ClusterName]), new("tag-key", [Tag])] };

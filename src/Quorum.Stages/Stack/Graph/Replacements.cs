@@ -3,8 +3,8 @@ using Quorum.Provisioning;
 namespace Quorum.Stack.Graph;
 
 /// <summary>
-/// Tells from two graphs that AWS cannot change a resource in place. Only Pulumi's provider knows that of every
-/// input, so this knows it of the types that <see cref="DriftGuard"/> guards.
+/// Detects from two graphs whether a change forces AWS to replace a resource. This covers only the types that <see cref="DriftGuard"/>
+/// guards, because only Pulumi's provider has this information for every input.
 /// </summary>
 internal static class Replacements
 {
@@ -22,15 +22,18 @@ internal static class Replacements
         [AwsTypes.Role] = ["name", "path"],
     };
 
-    /// <summary>An input that is no longer given keeps its value, as a volume keeps its key. A path goes back to /.</summary>
+    /// <summary>
+    /// Returns true if a changed input forces a replacement. An input that is no longer set, such as a volume's key, keeps its value and
+    /// forces nothing. The exception is an IAM path, which reverts to "/".
+    /// </summary>
     /// <param name="changed">The names of the inputs that differ.</param>
     public static bool AreForced(GraphResource wanted, IEnumerable<string> changed) =>
         changed.Intersect(FixedInputs.GetValueOrDefault(wanted.Type, []))
             .Any(input => input == "path" || wanted.Input(input) is not null);
 
     /// <summary>
-    /// The provider changes a network load balancer's subnets in place only when their number grows. This is not a part of
-    /// <see cref="AreForced"/>, because ProvisionInfra removes a former zone's subnet without the provider.
+    /// Returns true if a subnet change replaces a network load balancer. The provider updates the subnets in place only when their number
+    /// grows. This is separate from <see cref="AreForced"/>, because ProvisionInfra removes an old zone's subnet without the provider.
     /// </summary>
     public static bool IsBalancerReplaced(GraphResource? present, GraphResource? wanted)
     {

@@ -27,8 +27,9 @@ public sealed record ResourceGraph(
         {
             throw new StageException(
                 $"The resource graph cannot be read: {error.Message}",
-                "if it comes from --since, leave that option out\n"
-                    + "otherwise go back to the settings of the last deployment: without the graph, nothing stops the removal of a slot\n"
+                "if the graph comes from --since, omit that option\n"
+                    + "otherwise revert to the settings of the last deployment, "
+                    + "because without the graph Quorum cannot prevent the removal of a slot\n"
                     + $"then delete .nuke/temp/local/<profile>/applied-graph.json and run {Advice.ProvisionInfra}",
                 error);
         }

@@ -5,7 +5,7 @@ using Quorum.Infra.Config;
 
 namespace Quorum.Stack.Graph;
 
-/// <summary>What a slot's volume and instance carry in a second. Elasticsearch derives the rate of its copies from that.</summary>
+/// <summary>The bandwidth of a slot's volume and instance, from which Elasticsearch derives its shard recovery rate.</summary>
 /// <param name="VolumeMiB">The volume's throughput.</param>
 internal sealed record SlotBandwidth(string InstanceType, int VolumeMiB)
 {
@@ -17,18 +17,22 @@ internal sealed record SlotBandwidth(string InstanceType, int VolumeMiB)
 
     public long Rate => CopyRate.For((long)MiB << 20);
 
-    /// <summary>Null where Elasticsearch's default is as fast. Such a slot is not restarted for a change of its volume.</summary>
+    /// <summary>
+    /// The bandwidth setting for the node, or null if Elasticsearch's default rate is at least as high. A slot without this setting is not
+    /// restarted when its volume changes.
+    /// </summary>
     public string? Setting => Rate > CopyRate.Default ? $"{MiB}mb" : null;
 
-    /// <summary>Says what would make a drain faster.</summary>
-    /// <param name="rate">What the slot's node copies at present.</param>
+    /// <summary>Returns advice on how to drain the slot faster.</summary>
+    /// <param name="rate">The node's current recovery rate in bytes per second.</param>
     public string Advise(double seconds, long rate)
     {
-        if (rate != Rate) return $"that rate is not the one for these volumes, which is {Words.Size(Rate)}/s: see {CopyRate.Setting}";
+        if (rate != Rate) return $"the expected rate for these volumes is {Words.Size(Rate)}/s, so check the setting {CopyRate.Setting}";
 
         var fastest = this with { VolumeMiB = FastestVolumeMiB };
         return fastest.Rate > rate
-            ? $"with volumeThroughput={fastest.MiB} deployed first, about {Words.Seconds(seconds * rate / fastest.Rate)}"
-            : $"a faster volume would not help, because {InstanceType} carries {fastest.MiB} MiB/s";
+            ? $"it would take about {Words.Seconds(seconds * rate / fastest.Rate)} "
+                + $"if you first set \"volumeThroughput\": {fastest.MiB} in InfraOptions and deploy"
+            : $"a faster volume would not help, because instance type {InstanceType} is limited to {fastest.MiB} MiB/s";
     }
 }

@@ -5,14 +5,14 @@ using Quorum.Infra.Config;
 
 namespace Quorum.Provisioning;
 
-/// <summary>What a plan does to the slots' volumes, and the rules that no flag overrides.</summary>
+/// <summary>A plan's changes to the slots' volumes, with safety checks that no option can override.</summary>
 /// <param name="Present">The size of each slot's volume in GiB, before the change.</param>
 /// <param name="Leaving">Slots whose volume is deleted or replaced.</param>
 public sealed record SlotChange(
     InfraConfig Wanted, IReadOnlyDictionary<string, int> Present, IReadOnlyList<string> Leaving)
 {
     private const string KeepThem =
-        "keep the volumes: do not name them, and undo any change of zones or of the encryption key";
+        "keep the volumes: do not list them in --allow, and undo any change of zones or of the encryption key";
 
     private const string Stopped = "The plan was stopped before anything changed.";
     private const int ShardsNamed = 20;
@@ -28,7 +28,7 @@ public sealed record SlotChange(
         if (smaller.Count == 0) return;
 
         var reasons = smaller.Select(
-            slot => $"{slot.Name} has {Present[slot.Name]} GiB, the settings ask for {slot.VolumeSize}");
+            slot => $"{slot.Name} has {Present[slot.Name]} GiB, but the settings specify {slot.VolumeSize} GiB");
         var remedies = smaller
             .GroupBy(slot => slot.Group, slot => Present[slot.Name])
             .Select(sizes => KeepSize(sizes.Key, sizes.Max()));
@@ -43,7 +43,7 @@ public sealed record SlotChange(
     }
 
     /// <param name="voters">The slots that are in the cluster and have a vote.</param>
-    /// <param name="all">The number of votes, with those of absent slots.</param>
+    /// <param name="all">The size of the voting configuration, including nodes that are down.</param>
     internal void RequireQuorum(IReadOnlyList<string> voters, int all)
     {
         var staying = voters.Except(Leaving).Count();
@@ -74,11 +74,11 @@ public sealed record SlotChange(
         throw new StageException(message, $"{KeepThem}\n{remedy}");
     }
 
-    /// <summary>Without an answer from the cluster, the change counts as unsafe.</summary>
+    /// <summary>Returns the error for a cluster that does not respond, in which case the change is treated as unsafe.</summary>
     public StageException Unanswered(Exception why) => new(
         $"{Stopped} It would delete the volumes of {Names}, "
-            + $"and the cluster cannot say whether that is safe: {why.Message}",
-        $"{KeepThem}\nmake the change when the cluster answers again",
+            + $"and the cluster could not be queried to check whether that is safe: {why.Message}",
+        $"{KeepThem}\nmake the change when the cluster responds again",
         why);
 
     /// <summary>Describes each shard that would lose its last copy.</summary>
@@ -102,7 +102,7 @@ public sealed record SlotChange(
 
         bool Survives(ShardCopy copy)
         {
-            // A relocating copy does not count while it may be on its way to a slot that leaves.
+            // A relocating copy does not count if its destination could be a slot that is being removed.
             var counts = running.Count == 0 ? copy.Serves : copy.State == ShardState.Started;
             return counts && !Leaving.Contains(copy.NodeName);
         }
@@ -117,7 +117,7 @@ public sealed record SlotChange(
             .With("--curl-body", exclusion)
             .With("--curl-as", "elastic");
         return $"or move the shards away: {exclude}\n"
-            + $"then run again when they have moved: {Advice.To("Curl", "/_cat/shards")}";
+            + $"then repeat your command once the shards have moved; check their progress with {Advice.To("Curl", "/_cat/shards")}";
     }
 
     private Remedy KeepSize(string group, int size)
@@ -126,7 +126,7 @@ public sealed record SlotChange(
             return $"set NodeGroups.{group}.VolumeSize to {size}, "
                 + $"or rename the group: its data then moves to new slots";
 
-        if (group == NodeGroup.Master) return $"set masterVolumeSize={size} in InfraOptions and run again";
+        if (group == NodeGroup.Master) return $"set \"masterVolumeSize\": {size} in InfraOptions and run the command again";
 
         return $"set VolumeSize to {size} in the profile, or for this run: {Advice.Again.With("--volume-size", size)}";
     }

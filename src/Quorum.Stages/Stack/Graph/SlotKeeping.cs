@@ -9,26 +9,27 @@ using Quorum.Stack.Graph;
 
 namespace Quorum.Provisioning;
 
-/// <summary>What the stack no longer has to keep.</summary>
+/// <summary>The slots and volumes that the stack no longer has to keep.</summary>
 public sealed record Released
 {
-    /// <summary>Leaving slots that are empty. All but their volumes is removed.</summary>
+    /// <summary>The leaving slots that hold no more shards. All their resources except the volumes are removed.</summary>
     public IReadOnlyCollection<string> Slots { get; init; } = [];
 
     /// <summary>
-    /// Names that a person gave, e.g. <c>es-a2-data</c>. They count only for volumes whose slot is removed.
+    /// The volumes that the user has allowed to be deleted, e.g. <c>es-a2-data</c>. This applies only to volumes of removed slots.
     /// </summary>
     public IReadOnlyCollection<string> Allow { get; init; } = [];
 
     /// <summary>
-    /// True when the declared slots run with their declared roles, so former seed hosts and balancer targets are not
+    /// True when all declared slots run with their declared roles, so the previous seed hosts and load balancer targets are no longer
     /// needed.
     /// </summary>
     public bool Settled { get; init; }
 }
 
 /// <summary>
-/// Adds to a declaration what the stack has and must keep, so that applying it takes nothing from a running cluster.
+/// Extends the declared configuration with existing slots and volumes that must be kept, so that an update removes nothing that a running
+/// cluster needs.
 /// </summary>
 public static class SlotKeeping
 {
@@ -63,7 +64,7 @@ public static class SlotKeeping
         }
     }
 
-    /// <summary>Adds what must be kept, judging by the stack's outputs alone. It does not ask EC2.</summary>
+    /// <summary>Adds the slots and volumes that must be kept, using only the stack's outputs and without querying EC2.</summary>
     public static InfraConfig Keep(InfraConfig declared, InfraOutputs present, Released released)
     {
         var undeclared = Undeclared(declared, present, present.Slots).ToList();
@@ -103,8 +104,8 @@ public static class SlotKeeping
         if (declared + leaving <= SlotSet.MaxSlots) return;
 
         throw new StageException(
-            $"Nothing was changed: {declared} declared and {leaving} leaving slots would run together, "
-                + $"and a cluster can have {SlotSet.MaxSlots}.",
+            $"Nothing was changed. {declared} declared and {leaving} leaving slots would run at the same time, "
+                + $"but a cluster can have at most {SlotSet.MaxSlots} slots.",
             "make the change in several steps, with fewer new slots in each");
     }
 
@@ -117,7 +118,7 @@ public static class SlotKeeping
         return found.ToLookup(volume => volume.Tags.Value(TaggedInstances.SlotTag));
     }
 
-    // A slot of any other zone has no subnet to stay in, as in a given network. The drift guard stops that plan.
+    // A slot cannot be kept if its zone will have no subnet, which can happen in an existing VPC. The drift guard stops such a plan.
     private static IEnumerable<SlotSpec> Undeclared(InfraConfig declared, InfraOutputs present, IEnumerable<SlotOutputs> slots) =>
         from slot in slots.ExceptBy(declared.Slots.Select(slot => slot.Name), slot => slot.Name)
         join zone in new ZoneExchange(declared, present.Network).Zones.Index() on slot.Zone equals zone.Item

@@ -6,8 +6,8 @@ using Quorum.Provisioning;
 namespace Quorum.Stack.Graph;
 
 /// <summary>
-/// Corrects a stack's outputs by its resources. A failed update leaves the old outputs or the new ones, and a destroy
-/// leaves them all.
+/// Corrects a stack's outputs to match its resources. The outputs alone are unreliable: a failed update may leave either old or new values,
+/// and a destroy does not remove them.
 /// </summary>
 internal static class StackSlots
 {
@@ -17,8 +17,11 @@ internal static class StackSlots
     public static InfraOutputs? ClusterOf(ResourceGraph stack) =>
         stack.OfType(AwsTypes.EcsCluster).Any() && Of(stack) is { Slots.Count: > 0 } cluster ? cluster : null;
 
-    /// <summary>A slot counts if the outputs and an Auto Scaling group say so. Any other volume of a slot counts as kept.</summary>
-    /// <returns>Null when the stack has neither a slot nor a volume of one.</returns>
+    /// <summary>
+    /// Returns the corrected outputs. A slot exists only if it is in the outputs and has an Auto Scaling group. The volumes of all other
+    /// slots are listed as kept volumes.
+    /// </summary>
+    /// <returns>Null if the stack has no slots and no slot volumes.</returns>
     public static InfraOutputs? Of(ResourceGraph stack)
     {
         var volumes = stack.OfType(AwsTypes.Volume).Where(volume => volume.Name == DriftGuard.VolumeOf(SlotOf(volume))).ToList();
@@ -33,7 +36,7 @@ internal static class StackSlots
         return slots.Count + kept.Count == 0 ? null : told with { Slots = slots, KeptVolumes = kept, Network = StackZone.In(stack) };
     }
 
-    /// <summary>Returns the outputs as they stand, or null when no update has got far enough to leave whole ones.</summary>
+    /// <summary>Returns the saved outputs without correcting them, or null if no update has produced complete outputs yet.</summary>
     public static InfraOutputs? Told(ResourceGraph stack)
     {
         // An output whose resource has failed is missing or unknown.

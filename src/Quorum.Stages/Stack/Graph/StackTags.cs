@@ -4,11 +4,11 @@ using Quorum.Provisioning;
 
 namespace Quorum.Stack.Graph;
 
-/// <summary>Reads and removes the keys of tags in a stack.</summary>
+/// <summary>Reads and removes tag keys in a stack's state.</summary>
 internal static class StackTags
 {
-    /// <summary>Returns the keys and prefixes that the provider was told to ignore in the last update.</summary>
-    /// <remarks>An update that fails may have saved the provider, and not the outputs.</remarks>
+    /// <summary>Returns the tag keys and prefixes that the provider was configured to ignore in the last update.</summary>
+    /// <remarks>Both the provider and the outputs are read, because a failed update may have saved only the provider.</remarks>
     public static List<string> IgnoredBy(ResourceGraph stack)
     {
         var provider = stack.OfType("pulumi:providers:aws").FirstOrDefault(each => each.Name.Split('_')[0] == "default");
@@ -32,7 +32,7 @@ internal static class StackTags
         resources.SelectMany(resource => KeysIn(resource.Inputs)).Distinct();
 
     /// <inheritdoc cref="KeysIn"/>
-    /// <returns>True when it had one of these tags.</returns>
+    /// <returns>True if any tag was removed.</returns>
     public static bool Remove(JsonObject values, IEnumerable<string> keys)
     {
         var removed = RemoveFrom(values["tags"]) + RemoveFrom(values["tagsAll"]);

@@ -4,7 +4,10 @@ using Quorum.Infra.Config;
 
 namespace Quorum.Stack.Graph;
 
-/// <summary>Finds slots that would keep the shards of a colder tier. It judges the checkout, so Status and Smoke do not ask.</summary>
+/// <summary>
+/// Warns about slots whose generic data role would keep shards from moving to a colder tier. This checks the checkout's settings, so Status
+/// and the smoke test do not run it.
+/// </summary>
 internal static class TierOverlap
 {
     public static IEnumerable<string> Warnings(IReadOnlyList<SlotSpec> slots)
@@ -15,7 +18,8 @@ internal static class TierOverlap
         if (inAll is [] || added is []) yield break;
 
         var groups = Words.List(inAll.Select(slot => slot.Group).Distinct());
-        yield return $"NodeGroups: the slots of {groups} have the role data, which is in every tier, so they also keep the shards of "
-            + $"{Words.List(added)}. Give them {NodeRole.Hot} and {NodeRole.Content} instead: {Advice.Docs("warm-tier")}";
+        yield return $"NodeGroups: the slots of node group {groups} have the role data, which belongs to every tier, so they also keep "
+            + $"shards meant for {Words.List(added)}. "
+            + $"Give these slots the roles {NodeRole.Hot} and {NodeRole.Content} instead: {Advice.Docs("warm-tier")}";
     }
 }

@@ -7,7 +7,7 @@ using Quorum.Provisioning;
 namespace Quorum.Stack.Graph;
 
 /// <summary>A zone in which the stack has a subnet of its own.</summary>
-/// <param name="Block">The addresses of one of its subnets.</param>
+/// <param name="Block">The CIDR block of one of the zone's subnets.</param>
 internal sealed record StackZone(string Letter, string Block, bool HasNat)
 {
     public static IReadOnlyList<StackZone> In(ResourceGraph stack) =>
@@ -20,8 +20,8 @@ internal sealed record StackZone(string Letter, string Block, bool HasNat)
 }
 
 /// <summary>
-/// Lets another zone take the place of one. The new zone gets addresses of its own, and nothing of the former zone is deleted, because
-/// AWS may be unable to do that.
+/// Replaces one availability zone with another. The new zone gets its own address range. Nothing in the old zone is deleted, because AWS
+/// may be unable to delete resources there.
 /// </summary>
 internal sealed class ZoneExchange(InfraConfig declared, IReadOnlyList<StackZone> present)
 {
@@ -34,16 +34,19 @@ internal sealed class ZoneExchange(InfraConfig declared, IReadOnlyList<StackZone
            select (zone, place),
     ];
 
-    /// <summary>The zone that the stack has and the settings lack. It is null when there is none, or there are several.</summary>
+    /// <summary>The zone that is in the stack but no longer in the settings. Null unless there is exactly one such zone.</summary>
     public FormerZone? Former => Undeclared is [var zone] ? new(zone.Letter, zone.HasNat) : null;
 
-    /// <summary>The names of the zones in which slots may stay: the declared ones, and then the former one.</summary>
+    /// <summary>The zones in which slots may remain: the declared zones, followed by the zone that is being replaced.</summary>
     public IReadOnlyList<string> Zones => Former is null ? declared.Zones : [.. declared.Zones, declared.Region + Former.Letter];
 
     private List<StackZone> Undeclared => [.. _placed.Select(each => each.Zone).ExceptBy(declared.ZoneLetters, zone => zone.Letter)];
 
-    /// <summary>A zone keeps its addresses. A new one gets those of its position if they are free, and otherwise others.</summary>
-    /// <returns>Null when each zone has those of its position.</returns>
+    /// <summary>
+    /// Assigns an address range to each zone. An existing zone keeps its range. A new zone gets the default range for its position in the
+    /// list, or another range if that one is taken.
+    /// </summary>
+    /// <returns>Null if every zone has its default range.</returns>
     public SortedDictionary<string, int>? Places()
     {
         if (Undeclared.Count > 1) return null;
@@ -66,7 +69,8 @@ internal sealed class ZoneExchange(InfraConfig declared, IReadOnlyList<StackZone
 
         var letters = Words.List(Undeclared.Select(zone => zone.Letter));
         throw new StageException(
-            $"The plan was stopped before anything changed. The VPC has addresses for one former zone, and {letters} would both be one.",
-            $"exchange one zone at a time, and delete the former one before the next: {Advice.Docs("zone-lost")}");
+            $"The plan was stopped before anything changed. Zones {letters} are no longer declared, "
+                + "but the VPC has enough addresses to keep only one undeclared zone.",
+            $"replace one zone at a time, and delete the old zone before you replace the next: {Advice.Docs("zone-lost")}");
     }
 }

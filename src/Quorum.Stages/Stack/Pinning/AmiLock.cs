@@ -7,8 +7,8 @@ using Quorum.Settings;
 namespace Quorum.Provisioning.Pinning;
 
 /// <summary>
-/// The AMI that the slots of each profile start from. A profile that is not in it keeps the one that was recommended when its launch
-/// templates were made.
+/// The lock file that pins the AMI of each profile's slots. A profile without an entry keeps the AMI that AWS recommended when the launch
+/// templates were created.
 /// </summary>
 public static class AmiLock
 {
@@ -18,7 +18,10 @@ public static class AmiLock
     /// <exception cref="Foundation.StageException">The file cannot be used.</exception>
     public static string? AmiFor(QuorumSettings settings) => PinFor(settings)?.Ami;
 
-    /// <summary>The infrastructure with the pinned AMIs, unless it names its own. Read late: PinAmi may be part of the same run.</summary>
+    /// <summary>
+    /// Returns the infrastructure settings with the pinned AMIs, unless amiId is set. Call this as late as possible, because PinAmi may
+    /// update the file earlier in the same run.
+    /// </summary>
     public static InfraConfig Pinned(QuorumSettings settings)
     {
         var infra = settings.Infra;
@@ -29,7 +32,7 @@ public static class AmiLock
         return infra with { AmiId = pin.Ami, BastionAmiId = pinsBastion ? pin.BastionAmi ?? "" : infra.BastionAmiId };
     }
 
-    /// <summary>An account may allow only its own AMI, so the usual bastion takes the processor that this AMI is for.</summary>
+    /// <summary>Switches the default bastion to the architecture of the custom AMI, because the account may allow no other AMI.</summary>
     private static InfraConfig WithBastionOnTheSameAmi(InfraConfig infra)
     {
         var isTheUsual = infra.BastionAmiId == "" && infra.BastionInstanceType == InfraConfig.Defaults.BastionInstanceType;
@@ -42,15 +45,16 @@ public static class AmiLock
         return pin?.Region == settings.Region && pin.Architecture == ArchitectureOf(settings.Infra.AmiInstanceType) ? pin : null;
     }
 
-    /// <summary>True when the bastion has another architecture than the slots, so that it cannot start their AMI.</summary>
+    /// <summary>Returns true if the bastion needs its own AMI because its architecture differs from that of the slots.</summary>
     internal static bool BastionNeedsItsOwn(InfraConfig infra) =>
         infra.Bastion && ArchitectureOf(infra.BastionInstanceType) != ArchitectureOf(infra.AmiInstanceType);
 
-    /// <summary>Says why the profile's pin is not used; null when it is, or when there is none.</summary>
+    /// <summary>Returns the reason why the profile's pinned AMI is not used, or null if it is used or nothing is pinned.</summary>
     public static string? WhyUnused(QuorumSettings settings) =>
         Read(settings.Root).GetValueOrDefault(settings.Profile) is { } pin && AmiFor(settings) is null
-            ? $"{FileName} is not used: it pins {settings.Profile} for {pin.Region} and {pin.Architecture}, not for {settings.Region} and "
-                + $"{ArchitectureOf(settings.Infra.AmiInstanceType)}; {Advice.To(AmiPinner.Stage)} pins it again"
+            ? $"{FileName} is not used, because the AMI pinned for profile {settings.Profile} is for {pin.Region} and {pin.Architecture}, "
+                + $"not for {settings.Region} and {ArchitectureOf(settings.Infra.AmiInstanceType)}; "
+                + $"to pin a matching AMI, run {Advice.To(AmiPinner.Stage)}"
             : null;
 
     /// <summary>Replaces the profile's entry and leaves the others as they are.</summary>
@@ -77,12 +81,12 @@ public static class AmiLock
         : null;
 }
 
-/// <param name="Region">AMI ids are a region's own.</param>
+/// <param name="Region">The region in which the AMI id is valid.</param>
 /// <param name="Architecture"><c>x86_64</c> or <c>arm64</c>.</param>
 /// <param name="Pinned">Day of the lookup, yyyy-MM-dd.</param>
 public sealed record PinnedAmi(string Region, string Architecture, string Ami, string Pinned)
 {
-    /// <summary>The AMI of the other architecture. Null when the bastion has that of the slots.</summary>
+    /// <summary>The bastion's AMI, or null if the bastion has the same architecture as the slots.</summary>
     [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal string? BastionAmi { get; init; }
 }

@@ -16,7 +16,7 @@ public sealed class AmiPinner(IAmazonSimpleSystemsManagement ssm, IClock clock)
     public const string Stage = "PinAmi";
 
     private const string ByHand =
-        $"set amiId=ami-… in {InfraOptions.Parameter}; aws ec2 describe-images --owners amazon lists the ids";
+        $"set \"amiId\": \"ami-…\" in {InfraOptions.Parameter}; to list the ids, run aws ec2 describe-images --owners amazon";
 
     /// <param name="write">False in a dry run: only says what would be written.</param>
     /// <exception cref="StageException">
@@ -50,11 +50,11 @@ public sealed class AmiPinner(IAmazonSimpleSystemsManagement ssm, IClock clock)
 
         StageOutcome Outcome()
         {
-            var note = chosen == "" ? "" : $"; {InfraOptions.Parameter} has amiId={chosen}, which is used instead";
+            var note = chosen == "" ? "" : $"; {InfraOptions.Parameter} sets \"amiId\": \"{chosen}\", which is used instead";
             var changes = new List<string>();
             if (before != ami) changes.Add($"{ami} instead of {before ?? "none"}");
             if (bastionAmi is not null && pinned?.BastionAmi != bastionAmi) changes.Add($"{bastionAmi} for the bastion");
-            if (changes.Count == 0) return StageOutcome.Unchanged(Stage, $"{ami} is pinned and recommended{note}", facts);
+            if (changes.Count == 0) return StageOutcome.Unchanged(Stage, $"the recommended AMI {ami} is already pinned{note}", facts);
             var change = $"{string.Join(" and ", changes)} into {AmiLock.FileName}";
             if (!write) return StageOutcome.Planned(Stage, $"would write {change}{note}", facts);
             var pin = new PinnedAmi(settings.Region, architecture, ami, $"{started:yyyy-MM-dd}") { BastionAmi = bastionAmi };
@@ -73,19 +73,19 @@ public sealed class AmiPinner(IAmazonSimpleSystemsManagement ssm, IClock clock)
             var answer = await ssm.GetParameterAsync(new GetParameterRequest { Name = name }, cancellation);
             return EcsAmi.IsId(answer.Parameter.Value) ? answer.Parameter.Value
                 : throw new StageException(
-                    $"The parameter {name} in {region} holds \"{answer.Parameter.Value}\", which is no AMI id.", ByHand);
+                    $"The parameter {name} in {region} contains \"{answer.Parameter.Value}\", which is not an AMI id.", ByHand);
         }
         catch (ParameterNotFoundException error)
         {
-            throw new StageException($"There is no parameter {name} in {region}.", $"is DeployRegion right? If it is, {ByHand}", error);
+            throw new StageException($"There is no parameter {name} in {region}.", $"check DeployRegion; if it is right, {ByHand}", error);
         }
         // The pipeline reports lost connections and throttling, as for every stage.
         catch (AmazonServiceException error) when (!AwsFailures.IsTransient(error))
         {
             throw new StageException(
-                $"The parameter {name} in {region} may not be read: {error.ErrorCode}: {error.Message}",
-                $"give the role ssm:GetParameter on {EcsAmi.ParameterArn(region, arm)} (the stack's deploy and nightly roles have it "
-                    + $"once a person has run {Advice.ProvisionInfra}), then {Advice.To("PinAmi")}",
+                $"AWS refused to read the parameter {name} in {region}: {error.ErrorCode}: {error.Message}",
+                $"grant your role ssm:GetParameter on {EcsAmi.ParameterArn(region, arm)} (the stack's deploy and nightly roles get this "
+                    + $"permission when an administrator runs {Advice.ProvisionInfra}), then run {Advice.To("PinAmi")}",
                 error);
         }
     }
