@@ -10,9 +10,12 @@ using Quorum.Settings;
 
 namespace Quorum.Stack;
 
-/// <summary>What a cluster knows about its stack. It is one SSM parameter beside the lock, so every role may read it.</summary>
-/// <param name="Home">Null when the cluster has no stack, or only an earlier release has used it.</param>
-/// <param name="Runs">The commands of the engine that have begun since the last one that succeeded.</param>
+/// <summary>
+/// The cluster's record of its stack. It is stored in an SSM parameter next to the cluster lock, so every role may read it.
+/// </summary>
+/// <param name="Home">The location of the state. Null if the cluster has no stack, or if only an earlier release has used the
+/// stack.</param>
+/// <param name="Runs">The Pulumi commands that have started since the last successful command.</param>
 internal sealed record StackRecord(StackHome? Home, IReadOnlyList<EngineRun> Runs)
 {
     public static StackRecord None { get; } = new(null, []);
@@ -27,7 +30,7 @@ internal sealed record StackRecord(StackHome? Home, IReadOnlyList<EngineRun> Run
             "ssm:GetParameter",
             () => new RecordStore(ssm, settings.ParameterPath).ReadAsync(RecordName.Stack, cancellation));
 
-        // Without a record, the guard goes by the account alone, and no lock counts as ours.
+        // Without a record, StackGuard relies only on the account's resources, and no stack lock is attributed to Quorum.
         return RecordStore.Parse<StackRecord>(stored, JsonFormats.Strict) ?? None;
     }
 
@@ -38,8 +41,8 @@ internal sealed record StackRecord(StackHome? Home, IReadOnlyList<EngineRun> Run
             .WriteAsync(RecordName.Stack, JsonSerializer.Serialize(this, JsonFormats.Strict), CancellationToken.None));
 }
 
-/// <summary>Where a stack's state is.</summary>
-/// <param name="Backend">Has no login and no options. It is empty when <c>pulumi login</c> chooses it.</param>
+/// <summary>The location of a stack's state.</summary>
+/// <param name="Backend">The backend URL without credentials or query. Empty if <c>pulumi login</c> selects the backend.</param>
 internal sealed record StackHome(string Stack, string Backend)
 {
     public static StackHome Of(QuorumSettings settings) => Of(settings.Profile, settings.Infra.StateBackend);
@@ -56,10 +59,13 @@ internal sealed record StackHome(string Stack, string Backend)
     public override string ToString() => $"stack {Stack} in {(Backend == "" ? "the backend of `pulumi login`" : Backend)}";
 }
 
-/// <summary>One command of the engine that a run of Quorum has started. Machines share names, so the time must fit too.</summary>
-/// <param name="Runner">The run's own process, and the time of the start by its clock.</param>
-/// <param name="Place">As <see cref="Processes.Place"/>.</param>
-/// <param name="Until">The command cannot have taken the lock later than this.</param>
+/// <summary>
+/// A Pulumi command that Quorum has started. A lock is matched to the command by time as well as by user and host, because different
+/// machines can have the same name.
+/// </summary>
+/// <param name="Runner">The Quorum process, and the command's start time by that machine's clock.</param>
+/// <param name="Place">The value of <see cref="Processes.Place"/> in that process.</param>
+/// <param name="Until">The latest time at which the command can have taken the lock.</param>
 internal sealed record EngineRun(StackLock Runner, string Place, bool HeldClusterLock, DateTimeOffset Until)
 {
     private static readonly TimeSpan LocksWithin = TimeSpan.FromMinutes(1);
@@ -72,14 +78,14 @@ internal sealed record EngineRun(StackLock Runner, string Place, bool HeldCluste
 
     public EngineRun EndedAt(DateTimeOffset end) => end < Until ? this with { Until = end } : this;
 
-    /// <summary>Returns true when this command took the lock, and has ended.</summary>
-    /// <param name="holdsClusterLock">The caller holds it, so a run that held it earlier is over.</param>
+    /// <summary>Returns true if this command took the lock and is no longer running.</summary>
+    /// <param name="holdsClusterLock">True if the caller holds the cluster lock, which means that its previous holder has stopped.</param>
     public bool HasLeft(StackLock held, bool holdsClusterLock)
     {
         var isOurs = (held.User, held.Host) == (Runner.User, Runner.Host) && held.Since >= Runner.Since - Rounding && held.Since <= Until;
         var isOver = (HeldClusterLock && holdsClusterLock) || Processes.HasEnded(Place, Runner.Pid);
 
-        // Pulumi is a process of its own, and goes on when only the build is killed.
+        // Pulumi is a separate process, and keeps running if only the build is killed.
         var engineLives = Place == Processes.Place && held.Pid != Runner.Pid && Processes.IsAlive(held.Pid);
         return isOurs && isOver && !engineLives;
     }

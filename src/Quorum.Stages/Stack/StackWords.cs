@@ -6,13 +6,13 @@ using Quorum.Stack.Engines;
 
 namespace Quorum.Stack;
 
-/// <summary>Says what an update did, or why a stack has no cluster.</summary>
+/// <summary>Builds the messages that describe an update, or explain why a stack has no cluster.</summary>
 internal static class StackWords
 {
-    /// <summary>Says what an update is about to do.</summary>
+    /// <summary>Describes what an update is about to do.</summary>
     public static string Describe(StackPlan plan) => Describe(plan, operation => $"to {operation}");
 
-    /// <param name="local">Null on AWS. The two have different facts in their artifacts, which programs read.</param>
+    /// <param name="local">The embedded AWS's report, or null on AWS. Each case has its own outcome facts, which programs rely on.</param>
     /// <param name="adopted">The URNs that the run has adopted.</param>
     public static StageOutcome Of(
         StackPlan plan, InfraOutputs outputs, string stack, EmbeddedAccount.Report? local, IReadOnlyCollection<string> adopted)
@@ -40,13 +40,13 @@ internal static class StackWords
 
         if (rest.Deleted.Count > 0)
             return new(
-                $"The stack {profile} has {Words.Count(rest.Deleted.Count + kept.Count, "resource")}, but no whole cluster.",
-                $"{Advice.Deploy} makes the rest\n{Advice.To("Destroy")} takes them down");
+                $"The stack {profile} has {Words.Count(rest.Deleted.Count + kept.Count, "resource")}, but no complete cluster.",
+                $"to create the missing resources, run {Advice.Deploy}\nto delete the existing resources, run {Advice.To("Destroy")}");
 
         return new(
             $"The cluster of the profile {profile} was destroyed. Destroy kept "
                 + $"{Words.Count(kept.Count, "resource")}, which on AWS would still cost money: {Words.List(kept)}.",
-            $"{Advice.Deploy} starts the cluster, with the data that was kept\n"
+            $"to start the cluster with the data that was kept, run {Advice.Deploy}\n"
                 + $"to delete that data too, see {Advice.Docs("tear-down")}");
     }
 

@@ -7,7 +7,9 @@ using Quorum.Stack.Finding;
 
 namespace Quorum.Stack;
 
-/// <summary>Brings into a stack what AWS has made for it without its knowledge, because a run died or an answer was lost.</summary>
+/// <summary>
+/// Adopts resources that AWS created for the stack but that are missing from its state, because a run was killed or a response was lost.
+/// </summary>
 internal sealed class Strays(ClusterStack stack, CancellationToken cancellation)
 {
     private readonly Lookup _lookup = new(
@@ -20,11 +22,11 @@ internal sealed class Strays(ClusterStack stack, CancellationToken cancellation)
         new Adoption(_lookup.FindAsync, stack.Settings.Consent.Allows).DecideAsync(stack.State);
 
     /// <summary>
-    /// Looks for what a failed update may have made after all, because a provider that repeats a create meets its own resource.
-    /// What it may have deleted is noted for the next run.
+    /// Searches for resources that a failed update may have created anyway, because a provider that retries a create can collide with its
+    /// own first attempt. Failed deletions are recorded for the next run to check.
     /// </summary>
-    /// <returns>True when something was adopted, so that the update can go on.</returns>
-    /// <exception cref="StackException">Something is in the way that cannot be adopted.</exception>
+    /// <returns>True if a resource was adopted, so that the update can continue.</returns>
+    /// <exception cref="StackException">A conflicting resource exists and cannot be adopted.</exception>
     public async Task<bool> AdoptAfterAsync(StackException failure)
     {
         var doubtful = new List<GraphResource>();
@@ -51,7 +53,7 @@ internal sealed class Strays(ClusterStack stack, CancellationToken cancellation)
         return foreign.Count == 0 ? doubtful.Exists(each => stack.Log.Adopted.Contains(each.Urn)) : throw Taken(foreign, failure);
     }
 
-    // While AWS does not answer, the create must be noted. The next run would otherwise make a second resource.
+    // If AWS does not respond, assume that the resource may exist. Otherwise the next run could create a duplicate.
     private Task<bool> MayExistAsync(GraphResource create) => AwsFailures.OrElse(
         unread => unread is TransientPortException, async () => (await _lookup.FindAsync(create)).Ids.Count > 0);
 
@@ -60,9 +62,10 @@ internal sealed class Strays(ClusterStack stack, CancellationToken cancellation)
         var tag = $"{TaggedInstances.ClusterTag}={Cluster}";
         var names = Words.List(foreign.Select(resource => resource.Name));
         return new(
-            $"{failure.Message}{Environment.NewLine}The account has the name of {names} already, without the tag {tag}. It is not adopted.",
-            $"if it is this cluster's, give it that tag; if nobody needs it, delete it; then {Advice.Again}\n"
-                + $"if it is somebody else's: {Advice.Docs("stack")}",
+            $"{failure.Message}{Environment.NewLine}The AWS name of {names} is already in use in this account. "
+                + $"The existing resource is not adopted, because it does not have the tag {tag}.",
+            $"if the resource belongs to this cluster, add that tag; if nobody needs it, delete it; then run {Advice.Again}\n"
+                + $"if it belongs to somebody else, see {Advice.Docs("stack")}",
             failure);
     }
 }

@@ -9,16 +9,23 @@ using Quorum.Stack.Graph;
 
 namespace Quorum.Stack;
 
-/// <summary>Deletes what a stack has, whatever the settings declare. What holds data stays, unless a person has named it.</summary>
-/// <param name="named">Logical names or URNs.</param>
+/// <summary>
+/// Deletes a stack's resources, regardless of the settings. Resources that hold data are kept unless the user lists them.
+/// </summary>
+/// <param name="named">The logical names or URNs of the data resources to delete.</param>
 internal sealed class Teardown(ClusterStack stack, IReadOnlyCollection<string> named, IProgress<StageProgress> progress)
 {
     private const string SnapshotBucket = "snapshot-bucket";
 
-    /// <summary>An earlier run has accepted the names, so one that the stack lacks is deleted already.</summary>
+    /// <summary>
+    /// True if an earlier run has validated the names, so a name that is missing from the stack has already been deleted.
+    /// </summary>
     public bool AreNamesChecked { get; init; }
 
-    /// <summary>The outcome when AWS has no such stack, and else null. The guard has seen that it has no such cluster either.</summary>
+    /// <summary>
+    /// The outcome if the stack does not exist on AWS, otherwise null. StackGuard has already verified that the cluster does not exist
+    /// either.
+    /// </summary>
     public StageOutcome? WithoutAStack => stack.State.Exists || Settings.Cloud != CloudKind.Aws
         ? null
         : StageOutcome.Unchanged(DestroyStage.Name, $"there is no stack {Settings.Profile}, so there is nothing to delete");
@@ -27,8 +34,8 @@ internal sealed class Teardown(ClusterStack stack, IReadOnlyCollection<string> n
 
     private QuorumSettings Settings => stack.Settings;
 
-    /// <summary>Makes the plan. It only reads.</summary>
-    /// <exception cref="StageException">This run could not carry it out.</exception>
+    /// <summary>Plans the deletion without changing anything.</summary>
+    /// <exception cref="StageException">This run would be unable to apply the plan.</exception>
     public async Task<DestroyPlan> PlanAsync(CancellationToken cancellation)
     {
         var plan = DestroyPlan.Of(Graph, [.. named.Where(name => !IsDeletedAlready(name))]);
@@ -55,20 +62,20 @@ internal sealed class Teardown(ClusterStack stack, IReadOnlyCollection<string> n
             $"log in as an administrator of the account, then {Advice.Again}");
     }
 
-    /// <summary>Meets a lock or a missing right while the cluster still runs. It deletes nothing.</summary>
+    /// <summary>Detects a stack lock or a missing permission early, while the cluster is still running. Deletes nothing.</summary>
     public async Task PrepareAsync(DestroyPlan plan, CancellationToken cancellation)
     {
         foreach (var bucket in Among(plan.Deleted).Where(IsBucket))
             await OnBucketAsync(bucket, "listed", "s3:ListBucketVersions", s3 => s3.FirstVersionsAsync(cancellation));
 
-        // A fresh clone has no configuration, and before 3.249 Pulumi destroys nothing without it.
+        // A fresh clone has no stack configuration, which Pulumi before 3.249 requires for a destroy.
         await stack.Engine.ConfigureAsync(AmiLock.Pinned(Settings), cancellation);
         if (Settings.Provision.Refresh && plan.Deleted.Count > 0) await new SavedRefresh(stack, cancellation).OfEverythingAsync();
     }
 
     /// <summary>
-    /// Call this when no node writes any more. The engine deletes a bucket's policy and public access block first, and would
-    /// then fail at a bucket with objects.
+    /// Empties the buckets that will be deleted. Call this after all nodes have stopped writing. Without this step, Pulumi would delete a
+    /// bucket's policy and public access block, and then fail to delete the non-empty bucket.
     /// </summary>
     public async Task EmptyBucketsAsync(DestroyPlan plan, CancellationToken cancellation)
     {
@@ -77,7 +84,7 @@ internal sealed class Teardown(ClusterStack stack, IReadOnlyCollection<string> n
 
     public async Task<StageOutcome> RunAsync(DestroyPlan announced, CancellationToken cancellation)
     {
-        // The refresh may have found some of them gone, and the engine refuses a URN that the stack lacks.
+        // The refresh may have removed some planned resources from the state, and Pulumi rejects an unknown URN.
         var deleted = Among(announced.Deleted);
         var kept = Among(announced.Kept);
         var hasSecured = await SecureAsync(kept, cancellation);
@@ -104,18 +111,20 @@ internal sealed class Teardown(ClusterStack stack, IReadOnlyCollection<string> n
         }
         catch (StackException failure) when (failure.FailedDeletes.Count > 0)
         {
-            // The failure itself matters more than this note.
+            // Ignore errors in saving the repair note, so that the original failure is reported.
             await stack.NoteForRepairAsync([], failure.FailedDeletes, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             throw;
         }
     }
 
-    /// <summary>An earlier Destroy may have named what stays now, and may have got as far as to open it.</summary>
+    /// <summary>
+    /// Restores the deletion protection and public access block of kept resources, which an earlier, unfinished Destroy may have removed.
+    /// </summary>
     private async Task<bool> SecureAsync(List<GraphResource> kept, CancellationToken cancellation)
     {
         var isClosed = kept.Exists(resource => resource is { Type: AwsTypes.PublicAccessBlock, Name: $"{SnapshotBucket}-closed" });
         if (!isClosed && kept.Find(resource => resource.Name == SnapshotBucket) is { } bucket)
-            await OnBucketAsync(bucket, "closed", "s3:PutBucketPublicAccessBlock", s3 => s3.BlockPublicAccessAsync(cancellation));
+            await OnBucketAsync(bucket, "made private", "s3:PutBucketPublicAccessBlock", s3 => s3.BlockPublicAccessAsync(cancellation));
 
         var exposed = kept
             .Where(resource => resource is { Type: AwsTypes.Volume or AwsTypes.Bucket or AwsTypes.Key, Custom: true, Protect: false })
@@ -138,7 +147,10 @@ internal sealed class Teardown(ClusterStack stack, IReadOnlyCollection<string> n
         right,
         () => call(new(stack.Clients.S3(), bucket.Text("bucket") ?? bucket.Id!, Settings.AccountId)));
 
-    /// <summary>The command that has deleted some data can be run again. Any other unknown name is a slip, and is refused.</summary>
+    /// <summary>
+    /// Recognizes the name of a data resource that is already deleted, so that the same command can be repeated. Any other unknown name is
+    /// refused as a typo.
+    /// </summary>
     private bool IsDeletedAlready(string name)
     {
         if (Graph.Resources.Any(resource => DestroyPlan.Means(name, resource))) return false;

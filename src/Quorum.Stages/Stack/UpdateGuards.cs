@@ -7,10 +7,12 @@ using Quorum.Stack.Graph;
 
 namespace Quorum.Stack;
 
-/// <summary>All guards of an update that need no account. ProvisionInfra, its dry run, Plan and <c>Plan --since</c> ask them.</summary>
+/// <summary>The update guards that need no AWS account. ProvisionInfra, its dry run, Plan and <c>Plan --since</c> all run them.</summary>
 internal static class UpdateGuards
 {
-    /// <summary>Those that no flag overrides come first, so that no flag is advised that would not help.</summary>
+    /// <summary>
+    /// Runs all guards. Those that cannot be overridden run first, so that Quorum never suggests a flag for a plan that would fail anyway.
+    /// </summary>
     /// <exception cref="StageException">A guard stops the plan.</exception>
     public static void Require(StackPlan plan, ResourceGraph stack, QuorumSettings settings)
     {
@@ -27,7 +29,7 @@ internal static class UpdateGuards
         var unnamed = plan.Blocked.Select(step => step.Name).Except(allowed).ToList();
         if (unnamed.Count > 0)
             throw new StageException(
-                $"The plan was stopped before anything changed. It would destroy what is protected: {Words.List(unnamed)}.",
+                $"The plan was stopped before anything changed. It would destroy protected resources: {Words.List(unnamed)}.",
                 $"if you mean it: {settings.Consent.Allowing(unnamed)}");
     }
 }

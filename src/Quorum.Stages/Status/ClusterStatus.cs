@@ -148,7 +148,7 @@ public sealed record ClusterStatus(
         {
             { Formed: true } root when seen.Coordination.Value is { } ours && root.ClusterUuid != ours.ClusterUuid =>
                 $" (its data belongs to cluster {root.ClusterUuid})",
-            null when allRefuse => " (without the cluster's state it answers 401)",
+            null when allRefuse => " (it responds with 401 because it has no cluster state)",
             _ => "",
         };
     }

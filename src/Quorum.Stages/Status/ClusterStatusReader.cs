@@ -17,15 +17,15 @@ using Quorum.Smoke;
 namespace Quorum.Status;
 
 /// <summary>
-/// Reads the cluster's state, the state it should have, and the alarms that fire. It asks as the read-only user.
+/// Reads the cluster's actual state, its expected state and the firing alarms. It logs in as the read-only user.
 /// </summary>
 internal sealed class ClusterStatusReader(StageContext context, ProvisionedCluster cluster)
 {
-    /// <summary>A slot's first metrics take this long to reach its alarms.</summary>
+    /// <summary>How long it takes for a new slot's first metrics to reach its alarms.</summary>
     private static readonly TimeSpan FirstMetrics = TimeSpan.FromMinutes(15);
 
     /// <summary>Reads the present state of every zone and slot. It changes nothing.</summary>
-    /// <param name="holdsLock">True when the change that is under way is the caller's own.</param>
+    /// <param name="holdsLock">True if the caller itself is making the change that is in progress.</param>
     /// <param name="room">Reads the disk forecast. Pass null for no forecast.</param>
     public async Task<ClusterStatus> ReadAsync(
         CancellationToken cancellation, bool holdsLock = false, RoomReader? room = null)
@@ -63,7 +63,7 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
         var problems = ProblemList.Of(symptoms, status.UnderWay);
         status = status with { Problem = problems.ElementAtOrDefault(0), OtherProblems = [.. problems.Skip(1)] };
 
-        // A problem has one remedy, and a forecast's advice would compete with it.
+        // Omit the disk forecast when there is a problem, so that its advice does not compete with the problem's next step.
         if (room is null || status.Problem is not null) return status;
 
         return status with { Room = await room.ReadAsync(seen.Stats.Value ?? [], seen.Settings.Value, cancellation) };
@@ -73,8 +73,7 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
     }
 
     /// <summary>
-    /// After a failed run, returns a problem that neither waiting nor another run cures. Returns null when none is
-    /// known.
+    /// After a failed run, returns a problem that neither waiting nor another run will fix, or null if no such problem is known.
     /// </summary>
     public async Task<DiagnosedProblem?> LastingProblemAsync(CancellationToken cancellation)
     {
@@ -85,12 +84,12 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
         }
         catch (Exception) when (!cancellation.IsCancellationRequested)
         {
-            // The run reports its own failure instead.
+            // Ignore this error, so that the run reports its original failure.
             return null;
         }
     }
 
-    /// <summary>Returns the lasting problem of a cluster in which a node finds no master, or null.</summary>
+    /// <summary>If a node cannot find a master, returns the persistent problem that explains why. Otherwise returns null.</summary>
     public async Task<DiagnosedProblem?> WhyApartAsync(ClusterUse use, CancellationToken cancellation)
     {
         if (await AreAllJoinedAsync(use, cancellation)) return null;
@@ -99,18 +98,18 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
         return anyFindsNoMaster ? await LastingProblemAsync(cancellation) : null;
     }
 
-    /// <summary>Returns the lasting problem of a red cluster, or null.</summary>
+    /// <summary>If the cluster is red, returns the persistent problem that explains why. Otherwise returns null.</summary>
     public async Task<DiagnosedProblem?> WhyRedAsync(ClusterUse use, CancellationToken cancellation) =>
         await cluster.HasFormedAsync(cancellation) && await IsRedAsync(use, cancellation) ? await LastingProblemAsync(cancellation) : null;
 
-    /// <summary>Returns the alarms that fire. When they cannot be read, it returns one line that says why.</summary>
+    /// <summary>Returns the firing alarms, or one line with the reason if they cannot be read.</summary>
     public Task<IReadOnlyList<string>> AlarmsAsync(CancellationToken cancellation) =>
         AwsFailures.OrElse<IReadOnlyList<string>>(
             unread => [$"not known: {unread.Message}"],
             () => FiringAlarms.ReadAsync(context.Settings, cancellation));
 
     /// <summary>
-    /// Forecasts how long the disks of each tier last. The list is empty when the nodes do not answer.
+    /// Forecasts when the disks of each tier will be full. The list is empty if the nodes do not respond.
     /// </summary>
     public async Task<IReadOnlyList<TierRoom>> RoomAsync(CancellationToken cancellation)
     {
@@ -130,7 +129,7 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
     }
 
     /// <summary>
-    /// Reads the status for a report's picture. Returns null when the cluster has not formed yet or cannot be read.
+    /// Reads the status for the cluster diagram in a report. Returns null if the cluster has not formed yet or cannot be read.
     /// </summary>
     public async Task<ClusterStatus?> ReadOrNullAsync(CancellationToken cancellation)
     {
@@ -140,7 +139,7 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
         }
         catch (Exception) when (!cancellation.IsCancellationRequested)
         {
-            // Any failure is ignored, because nothing depends on the picture.
+            // Ignore any failure, because the diagram is optional.
             return null;
         }
     }
@@ -156,7 +155,9 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
         return await RunningTasks.ReadAsync(context.Aws.Ecs, context.Settings.EcsClusterName, slots, cancellation);
     }
 
-    /// <summary>The nodes go on while ECS is down, so their health can still be shown.</summary>
+    /// <summary>
+    /// Returns the tasks, or the error if ECS is down. The nodes keep running without ECS, so their health can still be shown.
+    /// </summary>
     private async Task<(IReadOnlyList<RunningTask>? Tasks, string? WhyNot)> TasksOrWhyNotAsync(CancellationToken cancellation)
     {
         try
@@ -196,7 +197,7 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
         };
     }
 
-    /// <summary>Adds the record of what is under way. One that cannot be read is listed among the errors.</summary>
+    /// <summary>Adds the unfinished commands to the status, or adds an error if their record cannot be read.</summary>
     private Task<ClusterStatus> WithWorksAsync(ClusterStatus status, CancellationToken cancellation)
     {
         return AwsFailures.OrElse(unread => Without(unread.Message), async () =>
@@ -208,10 +209,10 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
         });
 
         ClusterStatus Without(string why) =>
-            status with { Errors = [.. status.Errors, $"the record of what is under way: {why}"] };
+            status with { Errors = [.. status.Errors, $"the record of unfinished commands: {why}"] };
     }
 
-    /// <summary>Returns the slots that still report other roles than the stack gives them, with those roles.</summary>
+    /// <summary>Returns the slots whose nodes report different roles from those in the stack, each with its reported roles.</summary>
     private IEnumerable<(string Name, SlotRoles? Roles)> ChangingRoles(SmokeObservation seen) =>
         from node in seen.Nodes.Value ?? []
         join slot in cluster.Infra.Slots on node.Name equals slot.Name
@@ -225,8 +226,8 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
     }
 
     /// <summary>
-    /// Observes the cluster. Without a master it asks only the nodes themselves, because any other call would wait for
-    /// a master.
+    /// Observes the cluster. If there is no master, only the individual nodes are queried, because any other request would wait for a
+    /// master.
     /// </summary>
     private async Task<SmokeObservation> ObserveAsync(
         ElasticsearchClient client, SmokeExpectation expected, CancellationToken cancellation)
@@ -236,14 +237,14 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
         {
             away = await client.WhyAwayAsync(cancellation);
 
-            // One slow answer is not enough to call a cluster unavailable.
+            // Try again, because one slow response does not mean that the cluster is unavailable.
             if (away is not null) away = await client.WhyAwayAsync(cancellation);
         }
         catch (ElasticsearchException refusal) when (refusal.Status == HttpStatusCode.Unauthorized)
         {
             if (MostMastersRun(expected) && !await AnyFindsNoMasterAsync(cancellation)) throw;
 
-            away = "there is no elected master, and a node without one accepts no login";
+            away = "there is no elected master, and nodes refuse all logins without a master";
         }
 
         return away is null
@@ -269,7 +270,7 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
         }
         catch (Exception e) when (e is ElasticsearchException or StageException or TransientPortException or RefusedPortException)
         {
-            // Nodes without a master refuse every login, but their logs still say what is wrong.
+            // Nodes without a master refuse every login, but their logs still show what is wrong.
             return false;
         }
     }
@@ -283,7 +284,7 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
         }
         catch (ElasticsearchException)
         {
-            // What to do with a cluster that does not answer is the roll's decision.
+            // The roll decides how to handle a cluster that does not respond.
             return false;
         }
     }
@@ -298,8 +299,7 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
     }
 
     /// <summary>
-    /// Returns the kept volumes of removed slots. It also asks EC2, which knows the volumes that the stack has
-    /// forgotten since a Destroy.
+    /// Returns the kept volumes of removed slots. This also queries EC2, because after a Destroy the stack may no longer list them all.
     /// </summary>
     private async Task<IReadOnlyList<string>> KeptVolumesAsync(CancellationToken cancellation)
     {

@@ -8,7 +8,7 @@ using Quorum.Secrets;
 namespace Quorum.Status;
 
 /// <summary>
-/// Turns symptoms into what is wrong, why, and the one next command. It reads and changes nothing itself.
+/// Derives the problem, its cause and the next command from a cluster's symptoms. This class performs no I/O.
 /// </summary>
 internal static class Diagnosis
 {
@@ -28,14 +28,14 @@ internal static class Diagnosis
         Rotating, FormerCa, Expiring,
     ];
 
-    private static Remedy WaitAndLook => $"wait, then {Advice.Status}";
+    private static Remedy WaitAndLook => $"wait, then run {Advice.Status}";
 
     /// <returns>Null when nothing is wrong.</returns>
     public static DiagnosedProblem? Of(Symptoms seen) =>
         InOrder.Select(find => find(seen)).FirstOrDefault(found => found is not null);
 
     /// <summary>
-    /// Returns every problem that applies, causes first. Later ones may be mere effects of the first.
+    /// Returns every problem that applies, with causes first. Later problems may only be effects of the first.
     /// </summary>
     public static IEnumerable<DiagnosedProblem> All(Symptoms seen) =>
         InOrder.Select(find => find(seen)).OfType<DiagnosedProblem>();
@@ -53,7 +53,7 @@ internal static class Diagnosis
         const string name = "certificate-expired";
         if (seen.Expired is var (what, wayOut))
         {
-            var why = "nobody accepts an expired certificate, and a node gets a new one only when it restarts";
+            var why = "clients and nodes reject an expired certificate, and a node gets a new certificate only when it restarts";
             return new(name, what, why, wayOut, CertificatePage) { IsLasting = true };
         }
 
@@ -71,12 +71,12 @@ internal static class Diagnosis
 
         if (seen.Partial.Contains("security_exception", StringComparison.Ordinal))
         {
-            var refused = "some nodes refuse the login, as they do while the security index is away";
-            Remedy remedy = $"as an administrator, who may read the rescue login: {Advice.Status}";
+            var refused = "some nodes refuse the login, which happens while the security index is unavailable";
+            Remedy remedy = $"log in as an administrator, who may read the rescue login, and run {Advice.Status}";
             return new("login-refused", refused, seen.Partial, remedy, "red");
         }
 
-        var what = "some nodes are in the cluster, but do not answer";
+        var what = "some nodes are in the cluster, but do not respond";
         return new("partial-answer", what, seen.Partial, WaitAndLook, SlotPage);
     }
 
@@ -85,8 +85,8 @@ internal static class Diagnosis
         var strangers = Strangers(seen);
         if (seen.FormedAs is not null || strangers.Count == 0) return null;
 
-        var what = $"{Listed(strangers.Select(Volume))} hold the data of an earlier cluster, {strangers[0].DataOf}";
-        var why = "the masters have formed a new cluster on empty volumes, and it cannot take that data";
+        var what = $"the data on {Listed(strangers.Select(Volume))} belongs to an earlier cluster with UUID {strangers[0].DataOf}";
+        var why = "the masters have formed a new cluster on empty volumes, and the new cluster cannot use the old data";
         return new("earlier-cluster", what, why, ToANewCluster(seen), "quorum-lost") { IsLasting = true };
     }
 
@@ -98,9 +98,9 @@ internal static class Diagnosis
         var lost = masters.FindAll(slot => slot.IsEmpty || IsStranger(slot, seen));
         if (lost.Count * 2 <= masters.Count) return null;
 
-        var what = "the quorum is lost for good";
+        var what = "the quorum is permanently lost";
         var why = $"{lost.Count} of {masters.Count} masters no longer have this cluster's data ({Names(lost)}), "
-            + "so none can be elected";
+            + "so no master can be elected";
         return new("quorum-lost", what, why, ToANewCluster(seen), "quorum-lost") { IsLasting = true };
     }
 
@@ -110,7 +110,7 @@ internal static class Diagnosis
         var deploy = Advice.Deploy.With("--profile", Restored);
         var restore = Advice.To("RestoreData").With("--profile", Restored).With("--restore-from", seen.ClusterName);
         return $"keep the volumes, and restore into a new cluster: copy {seen.ParameterFile} to {file}, "
-            + $"set ClusterName to {seen.ClusterName}-2 in {file}, {deploy}, then {restore}";
+            + $"set ClusterName to {seen.ClusterName}-2 in {file}, run {deploy}, then run {restore}";
     }
 
     private static DiagnosedProblem? Stopped(Symptoms seen)
@@ -120,8 +120,8 @@ internal static class Diagnosis
 
         var noMaster = seen.Uuid is null ? ", and there is no master" : "";
         var what = $"{Names(slots)} stopped{noMaster}";
-        Remedy remedy = $"{Advice.StartSlots} starts them with what is deployed";
-        return new("stopped", what, "ECS is not asked to run a task there", remedy, SlotPage);
+        Remedy remedy = $"to start the slots with the deployed configuration, run {Advice.StartSlots}";
+        return new("stopped", what, "ECS is not set to run a task in these slots", remedy, SlotPage);
     }
 
     private static DiagnosedProblem? WithoutService(Symptoms seen)
@@ -129,7 +129,7 @@ internal static class Diagnosis
         var slots = seen.Slots.Where(slot => slot.LacksService).ToList();
         if (slots.Count == 0) return null;
 
-        var why = "the infrastructure is there, but only a deployment creates a slot's service";
+        var why = "the infrastructure exists, but only a deployment creates a slot's service";
         return new("no-service", $"no ECS service for {Names(slots)}", why, Advice.Deploy, SlotPage);
     }
 
@@ -138,8 +138,8 @@ internal static class Diagnosis
         var slots = In(seen, SlotState.Unknown);
         if (slots.Count == 0) return null;
 
-        var what = $"{Names(slots)} not in the cluster, and ECS cannot say why";
-        Remedy remedy = $"nodes that run do not need ECS; see the AWS Health Dashboard, {WaitAndLook}";
+        var what = $"the cluster is missing {Names(slots)}, and ECS cannot be queried for the reason";
+        Remedy remedy = $"running nodes do not need ECS; check the AWS Health Dashboard, {WaitAndLook}";
         return new("ecs-down", what, seen.WhyEcsIsUnread ?? "", remedy, "slot-lost");
     }
 
@@ -150,7 +150,7 @@ internal static class Diagnosis
 
         var why = $"its volume {Volume(slot)} holds the data of cluster {slot.DataOf}";
         var wipe = Advice.To("WipeSlot").With("--slot-to-wipe", slot.Name);
-        Remedy remedy = $"if you may need that data, take an EBS snapshot first; {wipe} deletes it";
+        Remedy remedy = $"if you may need that data, take an EBS snapshot first; to delete the data, run {wipe}";
         return new("other-cluster", $"{slot.Name} runs, but cannot join", why, remedy, SlotPage) { IsLasting = true };
     }
 
@@ -162,10 +162,10 @@ internal static class Diagnosis
         if (slot.MoreMemory is { } more)
             return new("out-of-memory", $"{slot.Name} runs out of memory", $"{slot.Cause}", more, SlotPage) { IsLasting = true };
 
-        // A file system that has shut down works again only after it was mounted anew.
+        // A file system that has shut down after an I/O error must be remounted.
         var remount = Advice.RefreshInstances.With("--slot-to-refresh", slot.Name);
         var hasLostItsMount = slot.Cause?.Contains("input/output error", StringComparison.OrdinalIgnoreCase) == true;
-        var remedy = hasLostItsMount ? (Remedy)$"{remount} mounts its volume anew" : $"correct the cause, then {Advice.Deploy}";
+        var remedy = hasLostItsMount ? (Remedy)$"to remount the volume, run {remount}" : $"correct the cause, then run {Advice.Deploy}";
         return new("not-starting", $"{slot.Name} does not start", $"{slot.Cause}", remedy, SlotPage);
     }
 
@@ -183,8 +183,8 @@ internal static class Diagnosis
         if (seen.Uuid is not null) return null;
 
         Remedy remedy =
-            $"{Advice.Logs} shows whether the nodes find each other; if they do, this machine cannot reach them";
-        return new("no-master", "the slots run, but no master answers", seen.WhyAway, remedy, SlotPage);
+            $"check whether the nodes find each other with {Advice.Logs}; if they do, this machine cannot reach them";
+        return new("no-master", "the slots are running, but no master responds", seen.WhyAway, remedy, SlotPage);
     }
 
     private static DiagnosedProblem? NotJoined(Symptoms seen)
@@ -192,7 +192,7 @@ internal static class Diagnosis
         var slot = In(seen, SlotState.Outside).FirstOrDefault();
         if (slot is null) return null;
 
-        var why = slot.Cause ?? "its last log lines name no cause";
+        var why = slot.Cause ?? "the node's latest log lines show no cause";
         Remedy remedy = Advice.Logs.With("--logs-of", slot.Name);
         return new("not-joined", $"{slot.Name} runs, but has not joined", why, remedy, SlotPage);
     }
@@ -202,8 +202,8 @@ internal static class Diagnosis
         var lost = seen.Unassigned.FirstOrDefault(index => index is { IsLost: true, IsSecurityIndex: true });
         if (lost is null) return null;
 
-        var why = $"every slot is in the cluster, and none has a copy of {lost.Index}; "
-            + "nodes will refuse every user, applications too";
+        var why = $"every slot is in the cluster, but none has a copy of {lost.Index}; "
+            + "the nodes will refuse every user, including applications";
         Remedy remedy = Advice.To("RestoreData").With("--restore-features", "security");
         return new(SecurityIsLost, "the security index is lost", why, remedy, "red") { IsLasting = true };
     }
@@ -216,21 +216,21 @@ internal static class Diagnosis
         var first = full[0];
         var what = seen.ReadOnly is []
             ? "a disk is nearly full"
-            : $"read-only, so writes get 429: {Listed(seen.ReadOnly)}";
+            : $"these indices are read-only and reject writes with 429: {Listed(seen.ReadOnly)}";
 
         if (first.IsOnAFolder)
         {
-            var noRoom = $"too little room is left on the disk with the folders of {Names(full)}";
-            Remedy freeSpace = $"free some space on this machine, then {Advice.Status}";
+            var noRoom = $"too little space is left on the local disk that holds the data of {Names(full)}";
+            Remedy freeSpace = $"free some space on this machine, then run {Advice.Status}";
             return new("disk-full", what, noRoom, freeSpace, "disk-full") { IsLasting = true };
         }
 
         if (full.TrueForAll(slot => slot.IsGrowing))
             return new("disk-growing", what, $"the disk of {Names(full)} has not grown yet", WaitAndLook, "disk-full");
 
-        var why = $"too little room is left on {Names(full)}";
+        var why = $"too little disk space is left on {Names(full)}";
         var setting = first.SizedBy is null ? "VolumeSize" : $"VolumeSize of the group {first.SizedBy}";
-        Remedy grow = $"set {setting} to {first.VolumeSize * 2} in {seen.ParameterFile}, then {Advice.ProvisionInfra}";
+        Remedy grow = $"set {setting} to {first.VolumeSize * 2} in {seen.ParameterFile}, then run {Advice.ProvisionInfra}";
         return new("disk-full", what, why, grow, "disk-full") { IsLasting = true };
     }
 
@@ -239,9 +239,9 @@ internal static class Diagnosis
         if (seen.Cramped is not { } cramped) return null;
 
         var what = seen.Unassigned is []
-            ? $"a roll cannot go on, because copies of {cramped.Index} could not return after a restart"
-            : $"copies of {cramped.Index} have no node that may take them";
-        Remedy remedy = $"{PlacementRules.HowToFree(cramped)}, then {Advice.Status}";
+            ? $"a roll cannot continue, because shard copies of {cramped.Index} could not be allocated again after a restart"
+            : $"shard copies of {cramped.Index} cannot be allocated to any node";
+        Remedy remedy = $"{PlacementRules.HowToFree(cramped)}, then run {Advice.Status}";
         return new("cramped", what, cramped.Why, remedy, "stuck-roll") { IsLasting = seen.Unassigned is not [] };
     }
 
@@ -250,37 +250,37 @@ internal static class Diagnosis
         if (seen.Unfinished is []) return null;
 
         var why = string.Join("; ", seen.Unfinished);
-        return new("unfinished", "a change is not finished", why, $"{Advice.Deploy} finishes it", "runner-died");
+        return new("unfinished", "a change is not finished", why, $"to finish the change, run {Advice.Deploy}", "runner-died");
     }
 
     private static DiagnosedProblem? NotGreen(Symptoms seen)
     {
         if (seen.Health == HealthStatus.Green) return null;
         if (seen.Unassigned is [])
-            return new("recovering", "the cluster is not green yet", "copies are recovering", WaitAndLook, "red");
+            return new("recovering", "the cluster is not green yet", "shard copies are recovering", WaitAndLook, "red");
 
         var first = seen.Unassigned[0];
-        var what = $"copies of {Listed(first.Shards)} have no node";
+        var what = $"copies of {Listed(first.Shards)} are unassigned";
         var (why, remedy) = Explain(first, seen);
         return new("unassigned", what, why, remedy, "red");
     }
 
     private static (string Why, Remedy Remedy) Explain(UnassignedShards shards, Symptoms seen)
     {
-        // A replica that waits for a missing node is not one too many, and the last replica is never given up.
+        // Advise fewer replicas only if no node is missing and at least one replica would remain.
         if (shards.MostCopies is > 1 and var nodes && seen.Slots.All(slot => slot.State == SlotState.In))
         {
             var lower = Superuser.Curl("PUT", $"/{Uri.EscapeDataString(shards.Index)}/_settings")
                 .With("--curl-body", $$"""{"index.number_of_replicas":{{nodes - 1}}}""")
                 .With("--confirm", seen.ClusterName);
-            Remedy remedy = $"lower the number of replicas, also in its template: {lower}";
-            return ($"{shards.Index} has more replicas than fit: each of its {nodes} nodes has a copy already", remedy);
+            Remedy remedy = $"lower the number of replicas in the index's template, and in the index itself: {lower}";
+            return ($"{shards.Index} has too many replicas: each of the {nodes} eligible nodes already has a copy", remedy);
         }
 
         var retry = Superuser.Curl("POST", "'/_cluster/reroute?retry_failed&filter_path=acknowledged'").With("--confirm", seen.ClusterName);
         var explain = Advice.To("Curl", "/_cluster/allocation/explain");
         Remedy fix = $"fix the cause of the failures, and retry: {retry}";
-        Remedy wait = $"{WaitAndLook}; if it lasts, this names the setting or limit on each node: {explain}";
+        Remedy wait = $"{WaitAndLook}; if the copies stay unassigned, find the setting or limit that blocks each node: {explain}";
         return (shards.Why, shards.IsGivenUp ? fix : wait);
     }
 
@@ -288,31 +288,31 @@ internal static class Diagnosis
     {
         if (seen.Rotation is null) return null;
 
-        var why = "until it is, nodes may trust the former CA";
+        var why = "until the rotation finishes, nodes may still trust the previous CA";
         return new("rotating", "a rotation is not finished", why, ToFinishRotation(seen), CertificatePage);
     }
 
     private static Remedy ToFinishRotation(Symptoms seen)
     {
-        if (seen.Rotation != RotationStep.Trust) return $"{Advice.RotateSecrets} finishes it";
+        if (seen.Rotation != RotationStep.Trust) return $"to finish the rotation, run {Advice.RotateSecrets}";
 
-        return $"restart the applications, if there are any, then {Advice.RotateSecrets.With("--clients-restarted")}";
+        return $"restart the applications, if there are any, then run {Advice.RotateSecrets.With("--clients-restarted")}";
     }
 
     private static DiagnosedProblem? FormerCa(Symptoms seen)
     {
         if (seen.WithFormerCa is []) return null;
 
-        var what = $"{Listed(seen.WithFormerCa)} still trust a former CA";
+        var what = $"a previous CA is still trusted by {Listed(seen.WithFormerCa)}";
         var why = "a node reads the CAs only when it starts";
-        return new("former-ca", what, why, $"{Advice.Deploy} restarts them", CertificatePage);
+        return new("former-ca", what, why, $"to restart these nodes, run {Advice.Deploy}", CertificatePage);
     }
 
     private static DiagnosedProblem? Expiring(Symptoms seen)
     {
         if (seen.Expiring is null || seen.Expired is not null) return null;
 
-        return new("certificate", "a certificate ends", seen.Expiring, Advice.Deploy, CertificatePage);
+        return new("certificate", "a certificate expires soon", seen.Expiring, Advice.Deploy, CertificatePage);
     }
 
     /// <summary>Returns true for a slot that is outside the cluster and holds another cluster's data.</summary>

@@ -13,14 +13,14 @@ using Quorum.Secrets;
 namespace Quorum.Status;
 
 /// <summary>
-/// Reads the list of all that ends, with the rights of the nightly's role. It changes nothing, and a part that cannot
-/// be read is named in the list.
+/// Lists everything that expires, such as certificates and API keys. This is read-only and needs only the nightly role's permissions. The
+/// list also reports any part that could not be read.
 /// </summary>
 internal sealed class EndingsReader(ProvisionedCluster cluster)
 {
     private readonly StageContext _context = cluster.Context;
 
-    /// <summary>False when the cluster is known not to answer. What only it knows is then left out.</summary>
+    /// <summary>False if the cluster is known to be unreachable. Items that must be read from the cluster are then omitted.</summary>
     public bool AsksCluster { get; init; } = true;
 
     public async Task<EndingList> ReadAsync(CancellationToken cancellation)
@@ -30,8 +30,8 @@ internal sealed class EndingsReader(ProvisionedCluster cluster)
             TryAsync("the certificates", async () => await lives is { } known ? [.. CertificateEndings.Of(known)] : []),
             TryAsync("the API keys", () => KeysAsync(cancellation)),
             TryAsync("EC2's scheduled events", () => InstancesAsync(cancellation)),
-            TryAsync("the alarms' mail", () => MailAsync(cancellation)),
-            TryAsync("the version's support", () => VersionAsync(cancellation)));
+            TryAsync("the alarm email subscriptions", () => MailAsync(cancellation)),
+            TryAsync("the Elasticsearch version's end of support", () => VersionAsync(cancellation)));
 
         var all = parts.SelectMany(part => part.Found).OrderBy(ending => ending.At);
         var unread = parts.Select(part => part.Unread).OfType<string>();
@@ -62,7 +62,7 @@ internal sealed class EndingsReader(ProvisionedCluster cluster)
         var client = await cluster.ClientAsync(ClusterUse.Smoke, cancellation);
         var keys = await KeyEndings.ReadAsync(client, _context.Clock.Now, cancellation);
 
-        // A deployment makes no key by RunCommand, which would keep it in its history.
+        // A deployment never creates an API key through RunCommand, because the key would remain in the command history.
         return client.ByCommands ? [.. keys.Select(key => key with { ByDeploy = false })] : keys;
     }
 
@@ -72,7 +72,9 @@ internal sealed class EndingsReader(ProvisionedCluster cluster)
         return [.. events.Select(InstanceEnding.Of)];
     }
 
-    /// <summary>The addresses are the stack's, because one that the checkout has added was never subscribed.</summary>
+    /// <summary>
+    /// Checks the subscriptions of the deployed alarm addresses. An address that is only in the checkout is not subscribed yet.
+    /// </summary>
     private async Task<IReadOnlyList<Ending>> MailAsync(CancellationToken cancellation)
     {
         if (cluster.Infra.AlarmEmails is not { } addresses) return [];
@@ -82,7 +84,9 @@ internal sealed class EndingsReader(ProvisionedCluster cluster)
         return new AlarmAudience(addresses.Split(','), subscribers).Endings;
     }
 
-    /// <summary>The version is read from ECS, because the checkout may name one that is not deployed yet.</summary>
+    /// <summary>
+    /// Returns the end of support of the version that ECS runs. The checkout may specify a version that is not deployed yet.
+    /// </summary>
     private async Task<IReadOnlyList<Ending>> VersionAsync(CancellationToken cancellation)
     {
         var services = await cluster.Site.Ecs.ReadAsync(cluster.PresentGoal, cancellation);

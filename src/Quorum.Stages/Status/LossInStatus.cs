@@ -5,12 +5,12 @@ using Quorum.Smoke;
 
 namespace Quorum.Status;
 
-/// <summary>Puts lost parameters among the problems of a status.</summary>
+/// <summary>Reports missing SSM parameters as a problem in the cluster status.</summary>
 internal static class LossInStatus
 {
     /// <summary>
-    /// Adds a loss to a status. What tasks need comes before any other problem, because no remedy that starts a task
-    /// works without it. A login comes last, because an interrupted change of logins looks the same.
+    /// Adds missing parameters to the problems of a status. Parameters that tasks need are listed first, because no task can start without
+    /// them. A missing login is listed last, because an interrupted change of logins has the same symptom.
     /// </summary>
     public static async Task<ClusterStatus> AddAsync(
         ClusterStatus status, StageContext context, CancellationToken cancellation)
@@ -24,7 +24,7 @@ internal static class LossInStatus
         }
         catch (StageException)
         {
-            // The nightly role may not list the parameters.
+            // The nightly role has no permission to list the parameters.
             return status;
         }
 
@@ -32,7 +32,7 @@ internal static class LossInStatus
 
         var loss = LossAdvice.ProblemOf(lost);
 
-        // Without its state, a cluster with TLS was asked in plain HTTP, so all else is an effect.
+        // If the TLS state parameter is missing, Quorum has queried a TLS cluster over plain HTTP, so all other problems are side effects.
         if (status.Problem is null || lost.OfTasks.Contains(lost.Names.TlsState))
             return status with { Problem = loss, OtherProblems = [], Room = [] };
 

@@ -3,7 +3,7 @@ using Quorum.Running;
 
 namespace Quorum.Status;
 
-/// <summary>The part of the <see cref="Diagnosis"/> about shards that no node has, and about their restore.</summary>
+/// <summary>The part of the <see cref="Diagnosis"/> that covers lost shards and how to restore them.</summary>
 internal static class LostData
 {
     public const string MendIsUnfinished = "restore-unfinished";
@@ -15,14 +15,14 @@ internal static class LostData
         if (seen.Mending is []) return null;
 
         var what = $"the restore of {Words.List(seen.Mending, Shown)} is not finished";
-        var why = "its run has ended early; until it is finished, documents may be missing and writes may be refused";
+        var why = "the restore command stopped early; until the restore is finished, documents may be missing and writes may be refused";
         var isLasting = seen.Unassigned.Any(index => index.IsLost);
         return new(MendIsUnfinished, what, why, RestoreOf(seen.Mending), "red") { IsLasting = isLasting };
     }
 
     public static DiagnosedProblem? ShardsLost(Symptoms seen)
     {
-        // A lost security index is a problem of its own, and comes back only as a feature.
+        // A lost security index is reported separately, because it can be restored only as a feature state.
         var lost = seen.Unassigned.Where(index => index is { IsLost: true, IsSecurityIndex: false }).ToList();
         if (lost.Count == 0) return null;
 
@@ -32,11 +32,13 @@ internal static class LostData
         var copies = outdated.Count == 0 ? "a copy" : $"a current copy ({Words.List(outdated, Shown)})";
 
         var what = $"{Words.List(lost.SelectMany(index => index.Shards), Shown)} lost";
-        var why = $"every slot is in the cluster, and none has {copies}{suspect}";
+        var why = $"every slot is in the cluster, but none has {copies}{suspect}";
         return new("shards-lost", what, why, NextStep(lost), "red") { IsLasting = true };
     }
 
-    /// <summary>The users' indices come first. The next diagnosis finds the features that are still missing.</summary>
+    /// <summary>
+    /// Advises restoring regular indices first. The next diagnosis then reports any feature states that are still missing.
+    /// </summary>
     private static Remedy NextStep(List<UnassignedShards> lost)
     {
         const string lookFirst = "attach the slot's volume if it is only detached; if it is gone";

@@ -9,14 +9,14 @@ using static Quorum.Clients.Aws.TaggedInstances;
 
 namespace Quorum.Status;
 
-/// <summary>Reads what lies below the tasks of slots that have no connected agent. A healthy cluster costs no call.</summary>
+/// <summary>Reads the instances and volumes of slots whose ECS agent is not connected. A healthy cluster needs no such calls.</summary>
 internal sealed class MachineReader(StageContext context, CancellationToken cancellation)
 {
     private const string Impaired = "impaired";
 
     private IAmazonEC2 Ec2 => context.Aws.Ec2;
 
-    /// <returns>The machines by their slots' names. It is empty when EC2 or ECS cannot be read.</returns>
+    /// <returns>The machines by slot name. Empty if EC2 or ECS cannot be read.</returns>
     public Task<Dictionary<string, SlotMachine>> ReadAsync(IReadOnlyList<SlotOutputs> slots) => AwsFailures.OrElse(_ => [], async () =>
     {
         if (slots.Count == 0) return [];
@@ -49,8 +49,8 @@ internal sealed class MachineReader(StageContext context, CancellationToken canc
         }
     });
 
-    /// <summary>A node whose volume fails leaves the cluster, while its agent stays connected.</summary>
-    /// <returns>Null unless EBS calls the slot's volume impaired.</returns>
+    /// <summary>Checks for an impaired volume, which makes a node leave the cluster although its ECS agent stays connected.</summary>
+    /// <returns>Null unless EBS reports the slot's volume as impaired.</returns>
     public Task<SlotMachine?> OnAnImpairedVolumeAsync(SlotOutputs slot) => AwsFailures.OrElse<SlotMachine?>(_ => null, async () =>
     {
         var volumes = await Ec2.SlotVolumesAsync(context.Settings.ClusterName, cancellation);
@@ -59,14 +59,14 @@ internal sealed class MachineReader(StageContext context, CancellationToken canc
         return new() { Volumes = [new(own.VolumeId, AgeOf(own.CreateTime), IsImpaired: true)] };
     });
 
-    /// <summary>Returns the reason in the start-up script's last line. It is null when that line tells of no failure.</summary>
+    /// <summary>Returns the failure reason from the start-up script's last console line, or null if that line reports no failure.</summary>
     internal static string? BootFailureIn(string console)
     {
         const string start = "quorum-slot: ";
         var last = console.Split('\n').LastOrDefault(line => line.Contains(start, StringComparison.Ordinal))?.TrimEnd();
         if (last?.EndsWith(SlotMachine.BootFailed, StringComparison.Ordinal) != true) return null;
 
-        // The slot's name stands between the start and the reason.
+        // Skip the slot name, which comes between the prefix and the reason.
         var words = last[(last.LastIndexOf(start, StringComparison.Ordinal) + start.Length)..^SlotMachine.BootFailed.Length];
         return string.Concat(words.Split(": ", 2)[^1].Where(ch => !char.IsControl(ch)));
     }
@@ -111,7 +111,7 @@ internal sealed class MachineReader(StageContext context, CancellationToken canc
 
     private Task<T> CallAsync<T>(string operation, Func<Task<T>> call) => AwsFailures.Classify($"ec2:{operation}", call, cancellation);
 
-    /// <summary>The role of an earlier release may not ask this.</summary>
+    /// <summary>Returns the default value if the call fails, because a role from an earlier release may lack the permission.</summary>
     private Task<T?> OptionalAsync<T>(string operation, Func<Task<T?>> call) =>
         AwsFailures.OrElse<T?>(_ => default, () => CallAsync(operation, call));
 }

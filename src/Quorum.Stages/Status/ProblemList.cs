@@ -4,31 +4,31 @@ using Quorum.Running.Unfinished;
 namespace Quorum.Status;
 
 /// <summary>
-/// Puts the cluster's problems and the unfinished commands into one list. The first is the one to deal with now. An
-/// unfinished command comes first where it cures the cluster's problem, because other advice would take it back.
+/// Merges the cluster's problems and the unfinished commands into one list, with the most urgent first. If finishing a command would fix
+/// the cluster's problem, that command comes first, because other advice would revert its work.
 /// </summary>
 internal static class ProblemList
 {
     private const string Page = "runner-died";
 
-    /// <summary>Only time cures these.</summary>
+    /// <summary>The problems that only waiting can fix.</summary>
     private static readonly string[] Passing =
         ["starting", "no-instance", "booting", "ecs-down", "recovering", "partial-answer", "disk-growing"];
 
-    /// <summary>These are true whichever slots are out of the cluster.</summary>
+    /// <summary>The problems that are reported regardless of which slots are missing from the cluster.</summary>
     private static readonly string[] Independent = ["stopped", "no-service", "disk-full", "unfinished", "rotating", "certificate"];
 
-    /// <summary>These are true as long as the list of nodes is whole.</summary>
+    /// <summary>The problems of a single slot, which are reported whenever the node list was read completely.</summary>
     private static readonly string[] OfOneSlot = ["no-instance", "not-starting", "out-of-memory"];
 
-    /// <param name="works">The record of what is under way, with the newest first.</param>
+    /// <param name="works">The unfinished commands, newest first.</param>
     /// <returns>An empty list when nothing is wrong.</returns>
     public static IReadOnlyList<DiagnosedProblem> Of(Symptoms seen, IReadOnlyList<WorkRecord> works)
     {
         var problems = WithoutEffects(seen);
         if (seen.IsBeingChanged) return WhileLocked(problems, works);
 
-        // The record says better than these symptoms which command was interrupted.
+        // Prefer the record of unfinished commands to these symptoms, because it identifies the interrupted command.
         if (works.Any(IsRolling)) problems.RemoveAll(problem => problem.Name == "unfinished");
         if (works.Any(IsRotation)) problems.RemoveAll(problem => problem.Name is "rotating" or "former-ca");
 
@@ -39,16 +39,16 @@ internal static class ProblemList
         return [Of(first), .. cured, .. works.Where(work => work != first).Select(Of)];
     }
 
-    /// <summary>Says whether the work starts the slots that are stopped, and ends what an interrupted roll has set.</summary>
+    /// <summary>Returns true if the command starts stopped slots and clears the temporary settings of an interrupted roll.</summary>
     public static bool IsRolling(WorkRecord work) => AllWorks.CureOf(work)
         is Cure.StoppedSlots or Cure.StoppedOrNewSlots or Cure.AnySlots or Cure.RotatedSlots or Cure.WipedSlot;
 
     public static DiagnosedProblem Of(WorkRecord work)
     {
-        var why = $"it was {work.Origin}, and has not come to its end";
+        var why = $"the command was {work.Origin}, and has not completed";
         if (!IsRotation(work)) return new("unfinished", $"{work} is not finished", why, work.Finish, Page);
 
-        var risk = $"{why}; until it does, the former passwords and the former CA may stay valid";
+        var risk = $"{why}; until it completes, the previous passwords and the previous CA may stay valid";
         return new("rotating", "a rotation is not finished", risk, work.Finish, Page);
     }
 
@@ -65,7 +65,7 @@ internal static class ProblemList
             "former-ca" => seen.Rotation is null,
             "not-joined" => knowsNodes && !all.Exists(other => other.Name == "other-cluster"),
 
-            // The volumes of an earlier cluster may hold the only data there is, so no wipe is advised beside it.
+            // Do not advise a wipe while volumes of an earlier cluster exist, because they may hold the only copy of the data.
             "other-cluster" => knowsNodes && !all.Exists(other => other.Name == "earlier-cluster"),
             _ => hasAllSlots || Independent.Contains(name) || (knowsNodes && OfOneSlot.Contains(name)),
         };
@@ -74,14 +74,14 @@ internal static class ProblemList
     private static bool IsRotation(WorkRecord work) => AllWorks.CureOf(work) == Cure.RotatedSlots;
 
     /// <summary>
-    /// What a run at work does to the cluster is no problem, so only the lock is told, with the command.
+    /// Reports only the lock and the running command, because other symptoms are expected while a run is changing the cluster.
     /// </summary>
     private static DiagnosedProblem[] WhileLocked(List<DiagnosedProblem> problems, IReadOnlyList<WorkRecord> works)
     {
         var locked = problems[0];
         if (works is not [var newest, ..]) return [locked];
 
-        return [locked with { Why = $"{locked.Why}; the record has {newest}, {newest.Origin}" }];
+        return [locked with { Why = $"{locked.Why}; the latest unfinished command is {newest}, {newest.Origin}" }];
     }
 
     private static DiagnosedProblem CuredBy(WorkRecord work, DiagnosedProblem problem) =>
@@ -100,7 +100,7 @@ internal static class ProblemList
 
         if (!IsRolling(work) || problem.IsLasting || Passing.Contains(name)) return false;
 
-        // An interrupted roll holds copies back. Without one, they have no node for a reason that no roll cures.
+        // Finishing a roll fixes unassigned copies only if the interrupted roll is what blocks their allocation.
         if (name == "unassigned") return seen.Unfinished.Count > 0;
 
         return cure switch
@@ -108,13 +108,15 @@ internal static class ProblemList
             Cure.AnySlots => true,
             Cure.StoppedSlots => name == "stopped",
 
-            // These two ask the cluster before they start a slot.
+            // A rotation and a wipe query the cluster before they start a slot, so they need a cluster that responds.
             Cure.RotatedSlots or Cure.WipedSlot => name == "stopped" && seen.Uuid is not null,
             _ => name is "stopped" or "no-service" || (seen.FormedAs is null && name != "not-starting"),
         };
     }
 
-    /// <summary>A restore under new names, or of indices that are not damaged, mends nothing.</summary>
+    /// <summary>
+    /// Returns true if a restore cannot repair the lost indices, because it uses new names or covers only undamaged indices.
+    /// </summary>
     private static bool IsOfOtherIndices(WorkRecord restore, string problem, Symptoms seen)
     {
         if (problem == "unassigned" || restore.ValueOf("--restore-features") is not null) return false;

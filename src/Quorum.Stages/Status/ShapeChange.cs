@@ -12,12 +12,12 @@ using Quorum.Stack.Graph;
 namespace Quorum.Status;
 
 /// <summary>
-/// Compares a cluster with the slots that the settings declare, before or after ProvisionInfra. It only reads.
+/// Compares a cluster with the slots that the settings declare, before or after ProvisionInfra. Changes nothing.
 /// </summary>
 internal sealed class ShapeChange(StageContext context, ProvisionedCluster cluster)
 {
     public static Remedy FinishIt =>
-        $"{Advice.Deploy} finishes the change; to undo it, first declare the slots as they were";
+        $"to finish the change, run {Advice.Deploy}; to undo the change instead, first declare the slots as they were";
 
     public const string Unfit = "Nothing was changed, because the cluster cannot take this shape";
 
@@ -26,8 +26,8 @@ internal sealed class ShapeChange(StageContext context, ProvisionedCluster clust
     private const long GiB = 1L << 30;
 
     /// <summary>
-    /// Returns the shape that leads to the declared slots. Slots that have no subnet to stay in are not drained:
-    /// <see cref="SlotGuard"/> decides about them.
+    /// Returns the target shape for the declared slots. Slots whose zone will have no subnet are not drained, but left to
+    /// <see cref="SlotGuard"/>.
     /// </summary>
     public Shape To(Goal declared)
     {
@@ -43,15 +43,14 @@ internal sealed class ShapeChange(StageContext context, ProvisionedCluster clust
     }
 
     /// <returns>
-    /// The steps, and why they cannot be taken. A cluster that does not answer is not refused, because a deployment
-    /// waits for it.
+    /// The steps, and a refusal if they cannot be run. An unreachable cluster causes no refusal, because a deployment waits for it.
     /// </returns>
     public Task<(IReadOnlyList<ReshapeStep> Steps, StageException? Refusal)> PlanAsync(
         CancellationToken cancellation) =>
         AwsFailures.Explain(Unread, Rights, () => ReadPlanAsync(cancellation));
 
-    /// <summary>Refuses an unfinished reshaping, for commands that take the slots and their roles as given.</summary>
-    /// <exception cref="StageException">Slots are still to leave or to change their roles.</exception>
+    /// <summary>Stops a command that needs stable slots and roles while a reshaping is unfinished.</summary>
+    /// <exception cref="StageException">Some slots still have to be removed or change their roles.</exception>
     public async Task RequireFinishedAsync(CancellationToken cancellation, Remedy? remedy = null)
     {
         var goal = cluster.PresentGoal;
@@ -69,8 +68,8 @@ internal sealed class ShapeChange(StageContext context, ProvisionedCluster clust
     }
 
     /// <summary>
-    /// Says what the next deployment does with an unfinished reshaping. The settings may meanwhile declare the
-    /// slots as they were before it.
+    /// Describes what the next deployment will do with an unfinished reshaping. The settings may have been reverted since the reshaping
+    /// began.
     /// </summary>
     /// <param name="changing">The slots that do not have the stack's roles yet, each with its present roles.</param>
     /// <returns>Null when nothing is left to do.</returns>
@@ -82,13 +81,13 @@ internal sealed class ShapeChange(StageContext context, ProvisionedCluster clust
             slot => declared.TryGetValue(slot.Name, out var roles) && !RoleChanges.Differ(slot.Roles, roles),
             slot => slot.Name);
 
-        // In both lookups, the key says whether the slot is declared as it was before the reshaping.
+        // In both lookups, the key is true if the slot is declared as it was before the reshaping.
         (string Slots, string What)[] parts =
         [
             (Words.List(leaving[false]), "leave"),
-            (Words.List(leaving[true]), "stay, as declared again"),
-            (Words.List(changingRoles[false]), "get other roles"),
-            (Words.List(changingRoles[true]), "keep the present roles, as declared again"),
+            (Words.List(leaving[true]), "stay, because the settings were reverted"),
+            (Words.List(changingRoles[false]), "change roles"),
+            (Words.List(changingRoles[true]), "keep the current roles, because the settings were reverted"),
         ];
         var phrases = parts.Where(part => part.Slots.Length > 0).Select(part => $"{part.Slots} will {part.What}");
         var text = string.Join("; ", phrases);
@@ -109,7 +108,7 @@ internal sealed class ShapeChange(StageContext context, ProvisionedCluster clust
         var shape = To(DeclaredGoal());
         var ecs = await site.Ecs.ReadAsync(shape.Goal, cancellation);
 
-        // The cluster is read even with nothing to reshape, because an interrupted drain may still go on.
+        // Read the cluster even if there is nothing to reshape, because an interrupted drain may still be moving shards.
         var seen = await ObserveAsync(shape, ecs, cancellation);
         var policy = RollPolicies.For(context.Settings);
         var pace = await site.Store.ReadDrainPaceAsync(cancellation);

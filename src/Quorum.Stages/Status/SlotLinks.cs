@@ -5,7 +5,9 @@ using Quorum.Running;
 
 namespace Quorum.Status;
 
-/// <summary>Names the first broken link of a slot whose task ECS cannot run, and the way out.</summary>
+/// <summary>
+/// Diagnoses why ECS cannot run a slot's task: reports the first failed prerequisite (instance, volume, boot or agent) and the next step.
+/// </summary>
 internal static class SlotLinks
 {
     public const string VolumeDamaged = "volume-damaged";
@@ -13,9 +15,11 @@ internal static class SlotLinks
     private const string NoInstance = "no-instance", Page = "slot-lost", ZonePage = "zone-lost";
     private const int Shown = 8, TypesAdvised = 3;
 
-    private static Remedy WaitAndLook => $"wait, then {Advice.Status}";
+    private static Remedy WaitAndLook => $"wait, then run {Advice.Status}";
 
-    /// <summary>Finds an instance that runs, and will not serve by itself. One whose node still works comes last.</summary>
+    /// <summary>
+    /// Finds a running instance that will not recover without intervention. Slots whose node is still in the cluster are reported last.
+    /// </summary>
     public static DiagnosedProblem? Broken(Symptoms seen)
     {
         var slots = seen.Slots.Where(slot => slot.Machine is { FirstBroken: not (Link.Group or Link.Coming) }).ToList();
@@ -38,7 +42,7 @@ internal static class SlotLinks
         return problem with { IsLasting = true };
     }
 
-    /// <summary>Finds slots whose instance has not come, or is still starting.</summary>
+    /// <summary>Finds slots whose instance has not been launched or is still starting.</summary>
     public static DiagnosedProblem? Missing(Symptoms seen)
     {
         var slots = seen.Slots.Where(slot => slot.State == SlotState.WithoutInstance).ToList();
@@ -48,7 +52,7 @@ internal static class SlotLinks
         var booting = slots.FindAll(slot => slot.Machine!.FirstBroken == Link.Coming);
         if (booting.Count == 0) return null;
 
-        var why = "a new instance takes some minutes to get its volume and to register with ECS";
+        var why = "a new instance takes a few minutes to attach its volume and register with ECS";
         return new("booting", $"the instance of {Names(booting)} is still starting", why, WaitAndLook, Page);
     }
 
@@ -57,19 +61,20 @@ internal static class SlotLinks
         var what = $"no instance for {Names(slots)}";
         var missing = slots.Select(slot => slot.Machine?.Missing).OfType<MissingInstance>();
         var reasons = missing.Select(slot => slot.Why).Distinct();
-        var why = string.Join("; ", reasons.DefaultIfEmpty("it was lost, or its zone was; Auto Scaling starts another as soon as it can"));
+        var why = string.Join(
+            "; ", reasons.DefaultIfEmpty("the instance or its zone was lost; Auto Scaling launches a new instance as soon as it can"));
         var refused = slots.Find(slot => slot.Machine?.Missing is { IsRefused: true });
         if (refused is null) return new(NoInstance, what, why, WaitAndLook, ZonePage);
 
         var cause = refused.Machine!.Missing!;
         var remedy = cause switch
         {
-            { WayOut: { } cure } => $"{cure}; then {Advice.Deploy}",
-            { LacksGroup: true } => $"{Advice.ProvisionInfra} makes the group again",
+            { WayOut: { } cure } => $"{cure}; then run {Advice.Deploy}",
+            { LacksGroup: true } => $"to recreate the Auto Scaling group, run {Advice.ProvisionInfra}",
             { LacksTargetGroup: true } =>
-                $"{Advice.ProvisionInfra} detaches a deleted target group of Quorum; if it was your own, detach it in the AWS console",
+                $"detach the deleted target group: if Quorum created it, run {Advice.ProvisionInfra}; otherwise use the AWS console",
             { LacksCapacity: true } => OtherTypes(refused, seen).Then(OtherZone(refused, seen)),
-            _ => ((Remedy)$"correct that cause, then {Advice.ProvisionInfra}").Then(OtherZone(refused, seen)),
+            _ => ((Remedy)$"correct that cause, then run {Advice.ProvisionInfra}").Then(OtherZone(refused, seen)),
         };
         return new(NoInstance, what, why, remedy, ZonePage) { IsLasting = true };
     }
@@ -79,23 +84,23 @@ internal static class SlotLinks
         var present = seen.Infra?.FallbackInstanceTypes ?? [];
         var others = InstanceTypes.Like(slot.InstanceType).Take(TypesAdvised).ToList();
         if (others.Count == 0 || seen.Infra?.FallbacksOf(slot.InstanceType) is [_, ..])
-            return $"Auto Scaling keeps trying: while AWS expects the zone back, {WaitAndLook}";
+            return $"Auto Scaling keeps trying; if AWS expects the zone to recover, {WaitAndLook}";
 
-        var option = $"fallbackInstanceTypes={string.Join(',', present.Union(others))}";
-        return $"let it try other types: put {option} into InfraOptions in {seen.ParameterFile}, then {Advice.ProvisionInfra}";
+        var option = $"\"fallbackInstanceTypes\": {OptionText.List(present.Union(others))}";
+        return $"to allow other instance types, set {option} in InfraOptions in {seen.ParameterFile}, then run {Advice.ProvisionInfra}";
     }
 
-    /// <returns>No step while any slot of the zone is in the cluster.</returns>
+    /// <returns>No advice if any slot of the zone is still in the cluster.</returns>
     private static Remedy OtherZone(SlotSymptoms slot, Symptoms seen)
     {
         var isWholeZone = seen.Slots.Where(each => each.Zone == slot.Zone).All(each => !each.IsMember);
         if (!isWholeZone || seen.Infra is not { VpcId: "" } infra) return Remedy.None;
-        if (!infra.Zones.Contains(slot.Zone)) return $"{Advice.Deploy} moves the cluster to the zones that are declared";
+        if (!infra.Zones.Contains(slot.Zone)) return $"to move the cluster to the declared zones, run {Advice.Deploy}";
 
         var spare = "abcd".Select(letter => $"{letter}").Except(infra.ZoneLetters).First();
         var letters = infra.ZoneLetters.Select(letter => infra.Region + letter == slot.Zone ? spare : letter);
-        return $"if the zone is gone for good, and the region has a zone {spare}: "
-            + $"put zoneLetters={string.Join(',', letters)} into InfraOptions in {seen.ParameterFile}, then {Advice.DeployNewOption}";
+        return $"if the zone is permanently lost and the region has a zone {spare}, "
+            + $"set \"zoneLetters\": {OptionText.List(letters)} in InfraOptions in {seen.ParameterFile}, then run {Advice.DeployNewOption}";
     }
 
     private static DiagnosedProblem ImpairedInstance(List<SlotSymptoms> slots) => new(
@@ -103,15 +108,16 @@ internal static class SlotLinks
         Refresh(slots), Page);
 
     private static DiagnosedProblem NoVolume(List<SlotSymptoms> slots) => new(
-        "no-volume", $"no volume for {Names(slots)}", "no volume has the slot's tag: it was given up, deleted, or has lost its tag",
+        "no-volume", $"no volume for {Names(slots)}", "no volume has the slot's tag: the volume was retired, deleted or untagged",
         Advice.ProvisionInfra, Page);
 
     private static DiagnosedProblem SeveralVolumes(SlotSymptoms slot, Symptoms seen)
     {
         var volumes = slot.Machine!.Volumes.Select(volume => volume.Id).ToList();
-        var why = $"{Words.List(volumes)} have its tag, as a copy from an EBS snapshot does; {volumes[0]} is the oldest";
+        var why = $"{Words.List(volumes)} have the slot's tag, which can happen after restoring an EBS snapshot; "
+            + $"{volumes[0]} is the oldest";
         var untag = Aws($"delete-tags --resources {string.Join(' ', volumes.Skip(1))} --tags Key=quorum:slot", seen);
-        Remedy remedy = $"to keep the oldest, as an administrator: {untag}; then {Advice.Status}";
+        Remedy remedy = $"to keep the oldest volume, run this as an administrator: {untag}; then run {Advice.Status}";
         return new("several-volumes", $"{slot.Name} cannot tell which volume is its own", why, remedy, Page);
     }
 
@@ -119,17 +125,20 @@ internal static class SlotLinks
     {
         var volume = slot.Machine!.Volumes[0];
         var detach = Aws($"detach-volume --volume-id {volume.Id}{(volume.IsHolderRunning ? "" : " --force")}", seen);
-        var (holder, first) = volume.IsHolderRunning ? ("which runs", "unmount it there, and ") : ("which does not let go of it", "");
-        Remedy remedy = $"{first}as an administrator: {detach}; then {Advice.Status}\nif it stays attached: {NewVolume(slot)}";
+        var (holder, first) = volume.IsHolderRunning
+            ? ("which is running", "unmount the volume on that instance, and ")
+            : ("which is not running but has not released the volume", "");
+        Remedy remedy = $"{first}run this as an administrator: {detach}; then run {Advice.Status}\n"
+            + $"if the volume stays attached: {NewVolume(slot)}";
         var why = $"{volume.Id} is attached to {volume.Holder}, {holder}";
-        return new("volume-held", $"{slot.Name} does not get its volume", why, remedy, Page);
+        return new("volume-held", $"{slot.Name} cannot attach its volume", why, remedy, Page);
     }
 
     private static DiagnosedProblem BadVolume(SlotSymptoms slot)
     {
         var machine = slot.Machine!;
-        var why = machine.Volumes[0].IsImpaired ? $"EBS calls {machine.Volumes[0].Id} impaired" : machine.BootFailure!;
-        Remedy remedy = $"to keep that volume, and give the slot a new one: {NewVolume(slot)}";
+        var why = machine.Volumes[0].IsImpaired ? $"EBS reports {machine.Volumes[0].Id} as impaired" : machine.BootFailure!;
+        Remedy remedy = $"to give the slot a new volume without deleting the old one, run {NewVolume(slot)}";
         return new(VolumeDamaged, $"{slot.Name} cannot use its volume", why, remedy, Page);
     }
 
@@ -139,11 +148,11 @@ internal static class SlotLinks
         var remedy = why switch
         {
             _ when why.Contains("boot command", StringComparison.Ordinal) =>
-                $"correct bootCommands in {seen.ParameterFile}, {Advice.ProvisionInfra}, then {Refresh(slots)}",
-            _ when why.Contains("Route 53", StringComparison.Ordinal) => $"it tries again until Route 53 answers: {WaitAndLook}",
+                $"correct bootCommands in {seen.ParameterFile}, run {Advice.ProvisionInfra}, then run {Refresh(slots)}",
+            _ when why.Contains("Route 53", StringComparison.Ordinal) => $"the instance retries until Route 53 responds: {WaitAndLook}",
             _ => (Remedy)Refresh(slots),
         };
-        return new("boot-failed", $"the instance of {Names(slots)} does not get through its start-up", why, remedy, Page);
+        return new("boot-failed", $"the instance of {Names(slots)} fails during start-up", why, remedy, Page);
     }
 
     private static DiagnosedProblem SilentAgent(List<SlotSymptoms> slots)
@@ -151,7 +160,7 @@ internal static class SlotLinks
         var machine = slots[0].Machine!;
         var state = machine.IsRegistered ? "its agent has lost its connection" : $"has not registered in {Words.Span(machine.Age)}";
         var why = $"{machine.Instance} runs, but {state}, so ECS can neither start nor stop a task there";
-        Remedy remedy = $"if that lasts over a minute: {Refresh(slots)}";
+        Remedy remedy = $"if the agent stays disconnected for more than a minute, run {Refresh(slots)}";
         return new("agent-silent", $"the ECS agent of {Names(slots)} is not connected", why, remedy, Page);
     }
 

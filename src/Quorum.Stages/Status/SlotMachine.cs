@@ -2,33 +2,37 @@ using Quorum.Clients.Aws;
 
 namespace Quorum.Status;
 
-/// <summary>The links that a slot needs before ECS can run its task, in their order. The last values say where time helps.</summary>
+/// <summary>
+/// The reasons why ECS cannot run a slot's task, in start-up order. The last value means that the slot only needs more time.
+/// </summary>
 internal enum Link { Group, Instance, NoVolume, SeveralVolumes, HeldVolume, BadVolume, Boot, Agent, Coming }
 
-/// <param name="Holder">The instance that has it attached; null for none.</param>
-/// <param name="IsHolderRunning">False for an instance that is on its way out.</param>
+/// <param name="Holder">The instance that the volume is attached to, or null.</param>
+/// <param name="IsHolderRunning">False if that instance is shutting down.</param>
 internal sealed record SlotVolume(string Id, TimeSpan Age, string? Holder = null, bool IsHolderRunning = false, bool IsImpaired = false);
 
-/// <summary>What EC2 and ECS say of a slot that has no connected agent.</summary>
+/// <summary>The EC2 and ECS status of a slot that has no connected agent.</summary>
 internal sealed record SlotMachine
 {
     /// <summary>The start-up script ends each line about a failure with these words.</summary>
     public const string BootFailed = "; the ECS agent stays down";
 
-    /// <summary>The script says these about a volume, of which EC2 knows better how it is now.</summary>
+    /// <summary>
+    /// Phrases that identify the start-up script's volume errors. For these errors, the volume's current state in EC2 is more reliable.
+    /// </summary>
     private static readonly string[] AboutVolumes = ["for the data volume", "to be attached", "volumes carry", "does not mount"];
 
-    /// <summary>Why the group has no instance; null when it has one.</summary>
+    /// <summary>The reason why the Auto Scaling group has no instance, or null if it has an instance.</summary>
     public MissingInstance? Missing { get; init; }
 
-    /// <summary>A slot without an instance has no volume either, so the next instance would wait in vain.</summary>
+    /// <summary>True if the slot has neither an instance nor a volume, so a new instance would have nothing to attach.</summary>
     public bool AlsoLacksVolume { get; init; }
 
     public string Instance { get; init; } = "";
 
     public TimeSpan Age { get; init; }
 
-    /// <summary>The time in which an instance that behaves gets its volume and registers.</summary>
+    /// <summary>The time allowed for a healthy instance to attach its volume and register with ECS.</summary>
     public TimeSpan BootTime { get; init; }
 
     /// <summary>The instance fails a status check of EC2.</summary>
@@ -37,10 +41,12 @@ internal sealed record SlotMachine
     /// <summary>The volumes with the slot's tag, the oldest first.</summary>
     public IReadOnlyList<SlotVolume> Volumes { get; init; } = [];
 
-    /// <summary>Why the last try of the start-up script failed; null when it has not, or the console could not be read.</summary>
+    /// <summary>
+    /// The reason why the start-up script last failed. Null if it did not fail, or if the console output could not be read.
+    /// </summary>
     public string? BootFailure { get; init; }
 
-    /// <summary>The instance's agent has been connected once.</summary>
+    /// <summary>True if the instance has registered with ECS, even if its agent is disconnected now.</summary>
     public bool IsRegistered { get; init; }
 
     public Link FirstBroken => this switch

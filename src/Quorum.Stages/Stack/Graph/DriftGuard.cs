@@ -57,8 +57,7 @@ public static class DriftGuard
         throw new StageException(
             "The plan was stopped before anything changed. It would destroy resources that cannot be "
                 + $"restored:{Environment.NewLine}{string.Join(Environment.NewLine, findings.Select(finding => $"  {finding}"))}",
-            $"if this is intended, run "
-                + $"{Advice.Again.With("--allow", string.Join('+', findings.Select(finding => finding.Step.Name).Distinct()))}");
+            $"if you mean it: {Advice.Again.With("--allow", string.Join('+', findings.Select(finding => finding.Step.Name).Distinct()))}");
     }
 
     /// <summary>The deploy role lacks the rights for these changes; it would find out in the middle of the update.</summary>

@@ -11,7 +11,7 @@ internal static class CoordinationChecks
 {
     private const string Enable = "cluster.routing.allocation.enable";
 
-    private static string DeployClearsIt => $"An interrupted run has left it: {Advice.Deploy} clears it";
+    private static string DeployClearsIt => $"An interrupted run left this behind. To clear it, run {Advice.Deploy}";
 
     /// <summary>A task that waits longer than this in the master's queue fails the check.</summary>
     private static readonly TimeSpan MaxPendingTask = TimeSpan.FromSeconds(30);
@@ -20,13 +20,13 @@ internal static class CoordinationChecks
     [
         new("master-elected",
             "Without a master nothing can be changed. More than half of the voting nodes must run and reach each other on the transport "
-                + $"port: {Advice.Status}, then the log streams of the master slots",
+                + $"port. Run {Advice.Status}, then read the logs of the master slots",
             (seen, _) => seen.Master is { Error: null, Value: null }
                 ? Fail("no elected master")
                 : seen.Master.Judge(master => Pass($"{master} is the elected master"))),
         new("voters-are-masters",
-            "Clear exclusions (DELETE /_cluster/voting_config_exclusions?wait_for_removal=false) and see that every master-eligible node "
-                + "has joined; the voting configuration then grows by itself",
+            "Clear the exclusions (DELETE /_cluster/voting_config_exclusions?wait_for_removal=false) and check that every master-eligible "
+                + "node has joined; the voting configuration then grows automatically",
             (seen, expected) => seen.Nodes.Judge(nodes =>
                 seen.Coordination.Judge(voting => Voters(nodes, voting.LastCommitted, expected)))),
         new("no-voting-exclusions",
@@ -40,19 +40,20 @@ internal static class CoordinationChecks
                 [.. records.Where(IsOurs).Select(record => Marked(record, seen))],
                 NoneOfOurs("no records", records.Select(record => Marked(record, seen)))))),
         new("no-leftover-settings",
-            $"{DeployClearsIt}. If it stays, somebody else set it: PUT /_cluster/settings with the setting set to null",
+            $"{DeployClearsIt}; if the setting remains, somebody else set it, so reset it to null with PUT /_cluster/settings",
             (seen, _) => seen.Settings.Judge(LeftoverSettings)),
         new("no-initial-master-nodes",
-            $"The bootstrapped flag (SSM parameter <path>/bootstrapped) must be set and the slot restarted: {Advice.RollService}; with "
-                + "the setting, a node that loses its volume may form a second cluster",
+            "With this setting, a node that loses its volume may form a second cluster. To set the bootstrapped flag "
+                + $"(SSM parameter <path>/bootstrapped) and restart the slot, run {Advice.RollService}",
             (seen, expected) => seen.Nodes.Judge(nodes => InitialMasters(nodes, expected.BootstrappedAt))),
         new("pending-tasks",
-            $"The elected master is overloaded: {Advice.To("Curl", "/_cluster/pending_tasks").With("--curl-as", "elastic")}, "
-                + $"then its CPU, disk and heap ({Advice.Status})",
+            "The elected master is overloaded. List its queue with "
+                + $"{Advice.To("Curl", "/_cluster/pending_tasks").With("--curl-as", "elastic")}, "
+                + $"then check its CPU, disk and heap ({Advice.Status})",
             (seen, _) => seen.PendingTasks.Judge(tasks => Of(
                 [
                     .. tasks.Where(task => task.InQueue > MaxPendingTask)
-                        .Select(task => $"{task.Source} waits for {task.InQueue.TotalSeconds:0} s"),
+                        .Select(task => $"{task.Source} has been queued for {task.InQueue.TotalSeconds:0} s"),
                 ],
                 $"nothing in the queue is older than {MaxPendingTask.TotalSeconds:0} s"))),
     ];
@@ -71,7 +72,7 @@ internal static class CoordinationChecks
     }
 
     private static string NoneOfOurs(string none, IEnumerable<string> others) =>
-        string.Join(", ", others) is { Length: > 0 } theirs ? $"{none} of Quorum's; others have set: {theirs}" : none;
+        string.Join(", ", others) is { Length: > 0 } theirs ? $"{none} from Quorum; others have set: {theirs}" : none;
 
     private static bool IsOurs(ShutdownRecord record) =>
         new Rollout.ShutdownRecord(record.NodeId, Rollout.ClusterSnapshot.Foreign, record.Type, record.Reason) is var seen
@@ -95,8 +96,8 @@ internal static class CoordinationChecks
                    from node in nodes
                    where node.Name == slot.Name && node.MasterEligible != slot.MasterEligible
                    select slot.MasterEligible
-                       ? $"{slot.Name} is not master-eligible, expected to be"
-                       : $"{slot.Name} is master-eligible, expected not to be",
+                       ? $"{slot.Name} is not master-eligible, but should be"
+                       : $"{slot.Name} is master-eligible, but should not be",
             ],
             $"{voters.Count} voters: {string.Join(", ", voters.Select(id => NameOf(id, nodes)).Order(StringComparer.Ordinal))}");
     }
@@ -113,8 +114,8 @@ internal static class CoordinationChecks
         return Of(
             [.. with.Except(first).Select(node => $"{node.Name} has cluster.initial_master_nodes {why}")],
             first.Count == 0
-                ? "no node has it"
-                : $"{string.Join(", ", first.Select(node => node.Name))} still from the cluster's first start; the flag is set, so the "
-                    + "next start goes without");
+                ? "no node has cluster.initial_master_nodes"
+                : $"the setting remains on {string.Join(", ", first.Select(node => node.Name))} from the cluster's first start; "
+                    + "the bootstrapped flag is set, so the next restart removes the setting");
     }
 }

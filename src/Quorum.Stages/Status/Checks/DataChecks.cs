@@ -18,12 +18,12 @@ internal static class DataChecks
     public static SmokeCheck[] All =>
     [
         new("health-green",
-            $"{Advice.Status} says why a copy is not assigned, and what to do. If the cluster is yellow right after a roll, wait",
+            $"If the cluster is yellow right after a roll, wait. To see why a shard copy is unassigned and what to do, run {Advice.Status}",
             (seen, _) => seen.Health.Judge(health => Green(health, seen.Shards.Value ?? []))),
         new("copies-in-two-zones",
-            $"Give the index at least one replica ({Advice.Docs("replicas")}), or accept it with "
-                + "zero-replicas in the profile's SkipRules; with replicas: allocation awareness on zone must be set on every node. "
-                + $"Then {Advice.Status}",
+            $"Give the index at least one replica ({Advice.Docs("replicas")}), or accept the risk by adding "
+                + "zero-replicas to the profile's SkipRules. If the index has replicas, check that every node has allocation awareness "
+                + $"by zone. Then run {Advice.Status}",
             (seen, expected) => seen.Nodes.Judge(_ => seen.Shards.Judge(copies => TwoZones(copies, seen, expected))))
         {
             // Only a person can fix an index without replicas. A copy that starts or moves may be in place soon.
@@ -31,8 +31,8 @@ internal static class DataChecks
                 || copies.GroupBy(copy => copy.ShardName).Any(shard => shard.Count() > 1 && Zones(shard, seen.Zones) < 2),
         },
         new("allocation-awareness",
-            $"{Attributes} = zone and {Forced} = all zones must be in every node's configuration: {Advice.RollService} registers the "
-                + "right task definition",
+            $"Every node must set {Attributes} to zone and list all zones in {Forced}. "
+                + $"To register the correct task definition, run {Advice.RollService}",
             (seen, expected) => seen.Nodes.Judge(nodes => seen.Settings.Judge(settings => Awareness(nodes, settings, expected)))),
         new("disk-below-low-watermark",
             MakeRoom("VolumeSize"),
@@ -47,7 +47,7 @@ internal static class DataChecks
     {
         if (health.Status == HealthStatus.Green) return Pass($"green, {health.ActiveShards} copies active");
         if (health.Status == HealthStatus.Yellow && OnlyNewShards(copies) is [_, ..] shards)
-            return Pass($"yellow only while new shards get their copies: {Some(shards)}");
+            return Pass($"yellow only because the copies of new shards are still being created: {Some(shards)}");
 
         var missing = copies.Where(copy => !copy.Serves)
             .Select(copy =>
@@ -107,21 +107,21 @@ internal static class DataChecks
             var missing = zones.Except(Values(node, Forced)).ToList();
             if (missing.Count > 0) problems.Add($"{node.Name}: {Forced} lacks {string.Join(", ", missing)}");
         }
-        return Of(problems, $"zone, forced over {string.Join(", ", zones)}");
+        return Of(problems, $"awareness by zone is forced across {string.Join(", ", zones)}");
 
         string[] Values(NodeInfo node, string name) =>
             (settings.Given(name) ?? node.Settings.GetValueOrDefault(name) ?? "").Split(',', StringSplitOptions.TrimEntries);
     }
 
     private static string MakeRoom(string settings) =>
-        "Above the low watermark a node gets no new copies, so a roll cannot recover onto it: delete or move indices, "
-            + $"or raise {settings}, then {Advice.ProvisionInfra}";
+        "A node above the low watermark gets no new shard copies, so shards cannot recover onto it during a roll. Delete or move indices, "
+            + $"or raise {settings}, then run {Advice.ProvisionInfra}";
 
     private static string? DiskRemedy(SmokeObservation seen, SmokeExpectation expected)
     {
         var nodes = seen.Nodes.Value ?? [];
         if (nodes.Any(node => node.IsOnAFolder))
-            return "The volumes are folders, and their disk is nearly full: free some space on this machine, "
+            return "The volumes are local folders on a disk that is nearly full: free some space on this machine, "
                 + $"then {Advice.Again}";
 
         var low = DiskWatermark.Low(seen.Settings.Value);

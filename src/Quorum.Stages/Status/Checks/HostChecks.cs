@@ -30,20 +30,20 @@ internal static class HostChecks
             "bootstrap.memory_lock needs the ulimit memlock -1:-1 in the task definition (key ulimits)",
             (seen, _) => seen.Nodes.Judge(MemoryLocked)) { Settles = seen => seen.Nodes.Error is not null },
         new("max-map-count",
-            "The slot's user data sets vm.max_map_count=1048576 before the ECS agent starts: read journalctl -u quorum-slot on the "
-                + "instance, or replace that one instance while the cluster is green",
+            "The slot's user data should set vm.max_map_count=1048576 before the ECS agent starts. Read the output of "
+                + "`journalctl -u quorum-slot` on the instance, or replace that instance while the cluster is green",
             (seen, _) => seen.Nodes.Judge(MaxMapCount)) { Settles = seen => seen.Nodes.Error is not null },
         new("clock-skew",
-            "chronyc tracking on the instance that is off (Session Manager): it should follow 169.254.169.123; when all nodes agree, it is "
-                + "this machine's clock",
+            "Run `chronyc tracking` on the affected instance through Session Manager: its time source should be 169.254.169.123. "
+                + "If all nodes agree with each other, correct this machine's clock instead",
             (seen, _) => seen.Stats.Judge(stats => ClockSkew(stats, seen.At))),
         new("tls-expiry",
-            $"{Advice.Deploy} renews the nodes' certificates in one roll; see {Advice.Docs("expired-certificate")}",
+            $"To renew the nodes' certificates in one roll, run {Advice.Deploy}; see {Advice.Docs("expired-certificate")}",
             (seen, expected) => expected.Tls
                 ? Expiry(seen)
                 : Skip("the cluster is reached by plain HTTP")) { Settles = seen => seen.Certificates.Error is not null },
         new("snapshot-age",
-            $"{Advice.Snapshot} registers the repository, takes and verifies one now; {WhySnapshotsFail}",
+            $"To register the repository and take a verified snapshot now, run {Advice.Snapshot}; {WhySnapshotsFail}",
             (seen, expected) => seen.Repositories.Judge(repositories => repositories.Count == 0
                 ? Fail("no snapshot repository is registered")
                 : seen.Snapshots.Judge(_ => InTime(SnapshotAge.Of(seen, expected.Snapshots)))))
@@ -51,10 +51,10 @@ internal static class HostChecks
             Settles = seen => seen.Repositories.Error is not null || seen.Snapshots.Error is not null || seen.UnreadRepositories.Count > 0,
         },
         new("health-report",
-            $"{Advice.To("Curl", "/_health_report")} shows the whole report",
+            $"To see the complete report, run {Advice.To("Curl", "/_health_report")}",
             (seen, _) => seen.HealthReport.Judge(report => Of(
                 [.. Failing(report, seen).Select(pair => Describe(pair.Key, pair.Value))],
-                $"{report.Indicators.Count} indicators, none yellow or red{(Bad(report).Any() ? " but for new shards" : "")}")))
+                $"{report.Indicators.Count} indicators, none yellow or red{(Bad(report).Any() ? " except because of new shards" : "")}")))
         {
             // Only a person can fix a full disk or a failing policy.
             Settles = seen => seen.HealthReport.Value is not { } report
@@ -65,7 +65,7 @@ internal static class HostChecks
         },
     ];
 
-    private static string WhySnapshotsFail => $"{Advice.To("Curl", "/_slm/policy")} says why the scheduled snapshot failed";
+    private static string WhySnapshotsFail => $"to see why the scheduled snapshot failed, run {Advice.To("Curl", "/_slm/policy")}";
 
     private static List<KeyValuePair<string, HealthIndicator>> Failing(HealthReport report, SmokeObservation seen) =>
         [.. Bad(report).Where(pair => !IsOnlyForNewShards(pair, seen)).OrderBy(pair => pair.Key, StringComparer.Ordinal)];
@@ -81,10 +81,10 @@ internal static class HostChecks
         "slm" or "ilm" when indicator.Symptom?.Contains("not running", StringComparison.Ordinal) == true =>
             $"unless {name} was stopped on purpose, start it: {Superuser.Curl("POST", $"/_{name}/start").With("--confirm", cluster)}",
         "slm" => WhySnapshotsFail,
-        "shards_availability" or "disk" => $"{Advice.Status} names the shards or disks, and the command that fixes them",
-        "master_is_stable" => $"{Advice.Logs} shows why the masters change or cannot be elected",
+        "shards_availability" or "disk" => $"to see the affected shards or disks and how to fix them, run {Advice.Status}",
+        "master_is_stable" => $"to see why the master keeps changing or cannot be elected, run {Advice.Logs}",
         "shards_capacity" => $"delete indices that you no longer need, or add data nodes: {Advice.Docs("reshape")}",
-        _ => $"{Advice.To("Curl", $"/_health_report/{name}")} names what is affected, and what Elasticsearch advises",
+        _ => $"to see what is affected and what Elasticsearch advises, run {Advice.To("Curl", $"/_health_report/{name}")}",
     };
 
     private static Finding MemoryLocked(IReadOnlyList<NodeInfo> nodes)
@@ -93,7 +93,7 @@ internal static class HostChecks
         return asked.Count == 0
             ? Skip("bootstrap.memory_lock is not set, because the slots' user data disables swap instead")
             : Of(
-                [.. asked.Where(node => node.Mlockall != true).Select(node => $"{node.Name} asked for it but its memory is not locked")],
+                [.. asked.Where(node => node.Mlockall != true).Select(node => $"{node.Name} sets memory_lock but could not lock memory")],
                 $"locked on {asked.Count} nodes");
     }
 
@@ -106,7 +106,7 @@ internal static class HostChecks
             || IPAddress.IsLoopback(ip));
         return unproven is null
             ? Pass($"at least {LeastMapCount} on every node: Elasticsearch's bootstrap check passed")
-            : Skip($"not visible on {unproven.Name}: it listens on loopback only, where Elasticsearch does not check it");
+            : Skip($"cannot be verified on {unproven.Name}: the node listens only on loopback, so it skips the bootstrap checks");
     }
 
     private static Finding ClockSkew(IReadOnlyList<NodeStats> stats, DateTimeOffset now)
@@ -121,7 +121,7 @@ internal static class HostChecks
             .ToList();
         if ((middle - now).Duration() > SkewToUs) problems.Add($"the nodes are {Off(middle - now)} this machine");
         var apart = (known[^1].Clock - known[0].Clock).TotalSeconds;
-        return Of(problems, string.Create(CultureInfo.InvariantCulture, $"{known.Count} nodes within {apart:0.#} s"));
+        return Of(problems, string.Create(CultureInfo.InvariantCulture, $"the clocks of {known.Count} nodes agree within {apart:0.#} s"));
 
         static string Off(TimeSpan by) => $"{by.Duration().TotalSeconds:0} s {(by > TimeSpan.Zero ? "ahead of" : "behind")}";
     }
@@ -161,7 +161,7 @@ internal static class HostChecks
     {
         var isANodeAway = seen.Roots.Values.Any(root => root.Error is not null);
         return seen.Certificates.Error is not null && isANodeAway
-            ? Skip("not every node answers")
+            ? Skip("not every node responds")
             : seen.Certificates.Judge(certificates => Expiry(certificates, seen.At));
     }
 }

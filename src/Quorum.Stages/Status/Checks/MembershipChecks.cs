@@ -11,22 +11,22 @@ internal static class MembershipChecks
     public static SmokeCheck[] All =>
     [
         new("cluster-answers",
-            $"refused or unresolved: use ClusterAccess = ssm outside the VPC, and {Advice.Verify} checks the bastion; a certificate: the "
-                + "nodes do not use the CA in <path>/ca-certificate (restore its earlier version); 401: the password in SSM is wrong "
-                + $"({Advice.RotateSecrets})",
+            "If the connection is refused or the name does not resolve, set ClusterAccess to ssm when outside the VPC, and check the "
+                + $"bastion ({Advice.Verify}). A certificate error means that the nodes do not use the CA in <path>/ca-certificate, so "
+                + $"restore that parameter's earlier version. A 401 means that the password in SSM is wrong, so run {Advice.RotateSecrets}",
             (seen, _) => Answers(seen.Roots)),
         new("one-cluster-uuid",
-            "Start a node that does not answer. Stop one with another UUID: it has formed a cluster of its own. "
-                + "A name that does not resolve is written when its slot's instance boots: wait a minute, and test again. "
+            "Start any node that does not respond. Stop any node that reports a different UUID, because it has formed its own cluster. "
+                + "If a name does not resolve, wait a minute and test again: each instance writes its DNS record when it boots. "
                 + $"See {Advice.Docs("slot-will-not-start")}",
             (seen, _) => OneUuid(seen.Roots)),
         new("expected-nodes",
-            $"Look at the slot's ECS service events and its log stream, then {Advice.Status}; a node that belongs to no slot must be "
-                + "stopped by hand",
+            $"Check the slot's ECS service events and its log stream, then run {Advice.Status}; a node that belongs to no slot must be "
+                + "stopped manually",
             (seen, expected) => seen.Nodes.Judge(nodes => ExpectedNodes([.. nodes.Select(node => node.Name)], expected))),
         new("version",
-            $"{Advice.RollService} continues with the slots that still run another version; never start an older version on a data path "
-                + "that a newer one has opened",
+            $"To update the slots that still run another version, run {Advice.RollService}; never start an older version on a data path "
+                + "that a newer version has opened",
             (seen, expected) => seen.Nodes.Judge(nodes => Of(
                 [
                     .. nodes.Where(node => node.Version != expected.Version)
@@ -34,11 +34,11 @@ internal static class MembershipChecks
                 ],
                 $"all nodes run {expected.Version}"))),
         new("image-digest",
-            $"{Advice.RollService} brings every slot to the pushed digest; a deployment under way must end first",
+            $"Wait for any deployment in progress to finish. Then, to put the pushed image on every slot, run {Advice.RollService}",
             (_, expected) => Digest(expected)),
         new("zones",
-            $"node.attr.zone of the task must equal the slot's availability zone: {Advice.ProvisionInfra}, then RollService registers the "
-                + "right task definition",
+            $"The task's node.attr.zone must equal the slot's availability zone. Run {Advice.ProvisionInfra}, then register the "
+                + "correct task definition with RollService",
             (seen, expected) => seen.Nodes.Judge(nodes => Zones(nodes, expected))),
     ];
 
@@ -54,7 +54,7 @@ internal static class MembershipChecks
     // Every node is asked separately, because two clusters with one name give different answers.
     private static Finding OneUuid(IReadOnlyDictionary<string, Reading<RootInfo>> roots)
     {
-        if (roots.Count == 0) return Fail("no node was asked");
+        if (roots.Count == 0) return Fail("no node was queried");
         var clusters = roots.Values.Select(root => root.Value).OfType<RootInfo>().Where(root => root.Formed)
             .GroupBy(root => root.ClusterUuid)
             .OrderByDescending(cluster => cluster.Count())
@@ -62,13 +62,13 @@ internal static class MembershipChecks
         return Of(
             [
                 .. roots.Where(root => root.Value.Value is null).Select(root => root.Value.IsRefused
-                    ? $"{root.Key} answers 401, as a node does that has not joined"
-                    : $"{root.Key} does not answer: {root.Value.Error}"),
+                    ? $"{root.Key} responds with 401, which is typical of a node that has not joined"
+                    : $"{root.Key} does not respond: {root.Value.Error}"),
                 .. roots.Where(root => root.Value.Value is { Formed: false }).Select(root => $"{root.Key} has not joined a cluster"),
                 .. clusters.Where(_ => clusters.Count > 1)
                     .Select(cluster => $"cluster {cluster.Key}: {string.Join(", ", cluster.Select(root => root.Name))}"),
             ],
-            $"{roots.Count} nodes say {clusters.FirstOrDefault()?.Key}");
+            $"{roots.Count} nodes report cluster UUID {clusters.FirstOrDefault()?.Key}");
     }
 
     private static Finding ExpectedNodes(List<string> names, SmokeExpectation expected)
@@ -86,7 +86,7 @@ internal static class MembershipChecks
 
     private static Finding Digest(SmokeExpectation expected)
     {
-        if (expected.Tasks is not { } tasks) return Skip("ECS was not asked");
+        if (expected.Tasks is not { } tasks) return Skip("ECS was not queried");
         var problems = new List<string>();
         foreach (var slot in expected.Slots)
         {
@@ -95,7 +95,7 @@ internal static class MembershipChecks
             foreach (var task in running)
             {
                 if (task.TaskDefinition != task.ServiceRevision)
-                    problems.Add($"{slot.Name} runs {task.TaskDefinition}, its service wants {task.ServiceRevision}");
+                    problems.Add($"{slot.Name} runs {task.TaskDefinition}, but its service specifies {task.ServiceRevision}");
                 if (expected.ImageDigest is { } digest && task.Digest != digest)
                     problems.Add($"{slot.Name} runs {task.Digest ?? "an unknown digest"}, expected {digest}");
                 if (task.DeploymentUnderWay) problems.Add($"{slot.Name} has a deployment under way");
@@ -111,7 +111,7 @@ internal static class MembershipChecks
             .. from node in nodes
                from slot in expected.Slots
                where slot.Name == node.Name && slot.Zone != node.Zone
-               select $"{node.Name} says zone {node.Zone ?? "(none)"}, its slot is in {slot.Zone}",
+               select $"{node.Name} reports zone {node.Zone ?? "(none)"}, but its slot is in {slot.Zone}",
             .. expected.Slots.Select(slot => slot.Zone).Except(nodes.Select(node => node.Zone)).Select(zone => $"no node in zone {zone}"),
         ],
         string.Join(", ", nodes.CountBy(node => node.Zone ?? "").OrderBy(zone => zone.Key).Select(zone => $"{zone.Key}: {zone.Value}")));

@@ -35,7 +35,7 @@ public static class SmokeChecks
         var reached = all[0].Judge(seen, expected);
         return all.Select(check => (check,
             check == all[0] ? reached
-            : reached.Verdict == Verdict.Fail ? Finding.Skip("no node answers")
+            : reached.Verdict == Verdict.Fail ? Finding.Skip("no node responds")
             : check.Judge(seen, expected)));
     }
 

@@ -10,12 +10,12 @@ namespace Quorum.Smoke;
 /// <summary>Everything that the checks need, read once per attempt.</summary>
 public sealed record SmokeObservation
 {
-    /// <summary>Each costs a request.</summary>
+    /// <summary>The maximum number of unassigned replicas to explain, because each explanation costs one request.</summary>
     private const int MostExplained = 30;
 
     public required DateTimeOffset At { get; init; }
 
-    /// <summary>Each node's answer to <c>GET /</c>, by address.</summary>
+    /// <summary>Each node's response to <c>GET /</c>, by address.</summary>
     public required IReadOnlyDictionary<string, Reading<RootInfo>> Roots { get; init; }
 
     public required Reading<ClusterHealth> Health { get; init; }
@@ -28,14 +28,14 @@ public sealed record SmokeObservation
 
     public required Reading<Coordination> Coordination { get; init; }
 
-    /// <summary>With defaults.</summary>
+    /// <summary>The cluster settings, including defaults.</summary>
     public required Reading<ClusterSettings> Settings { get; init; }
 
     public required Reading<IReadOnlyList<ShutdownRecord>> Shutdowns { get; init; }
 
     public required Reading<IReadOnlyList<ShardCopy>> Shards { get; init; }
 
-    /// <summary>Indices mounted from a snapshot. Asked for only when a shard has no replica; empty when it could not be read.</summary>
+    /// <summary>The indices mounted from a snapshot. They are queried only if a shard has no replica. Empty if the query fails.</summary>
     public IReadOnlySet<string> Mounted { get; init; } = new HashSet<string>();
 
     public required Reading<IReadOnlyList<PendingTask>> PendingTasks { get; init; }
@@ -44,30 +44,33 @@ public sealed record SmokeObservation
 
     public required Reading<IReadOnlyList<SnapshotRepository>> Repositories { get; init; }
 
-    /// <summary>The recent ones of each repository that the cluster writes to. Most come without their indices.</summary>
+    /// <summary>The recent snapshots in each repository that the cluster writes to. Most entries do not list their indices.</summary>
     public required Reading<IReadOnlyList<SnapshotInfo>> Snapshots { get; init; }
 
-    /// <summary>Why a repository's snapshots are missing in <see cref="Snapshots"/>, by its name.</summary>
+    /// <summary>The read error of each repository whose snapshots are missing from <see cref="Snapshots"/>, by repository name.</summary>
     internal IReadOnlyDictionary<string, string> UnreadRepositories { get; init; } = new Dictionary<string, string>();
 
-    /// <summary>Certificates of all nodes that have a private key; empty with plain HTTP.</summary>
+    /// <summary>The certificates for which the nodes have a private key. Empty if the cluster uses plain HTTP.</summary>
     public required Reading<IReadOnlyList<CertificateInfo>> Certificates { get; init; }
 
-    /// <summary>Subjects of the certificates that a node has without their key, such as the CAs that it trusts; by its address.</summary>
+    /// <summary>For each node address, the subjects of the certificates that have no private key, such as trusted CAs.</summary>
     internal IReadOnlyDictionary<string, string[]> Trusted { get; init; } = new Dictionary<string, string[]>();
 
-    /// <summary>Zone by node name; empty for a node without one. Another check reports duplicate names.</summary>
+    /// <summary>The zone of each node by name, or an empty string if the node has no zone. Another check reports duplicate names.</summary>
     public IReadOnlyDictionary<string, string> Zones =>
         (Nodes.Value ?? []).DistinctBy(node => node.Name).ToDictionary(node => node.Name, node => node.Zone ?? "", StringComparer.Ordinal);
 
-    /// <summary>Says nothing about the nodes unless the answers are one cluster's view at one time.</summary>
+    /// <summary>
+    /// Reads the cluster. If the responses do not form a consistent view of one cluster, the nodes and their statistics are marked as
+    /// unreadable.
+    /// </summary>
     public static async Task<SmokeObservation> ReadAsync(
         ElasticsearchClient client, bool tls, DateTimeOffset now, CancellationToken cancellation)
     {
         for (var tries = 1; ; tries++)
         {
             var (seen, answers) = await ReadOnceAsync(client, tls, now, cancellation);
-            // A node that is leaving fails for a moment.
+            // Retry a partial response, because requests to a node that is leaving the cluster fail briefly.
             if ((seen.Nodes.IsPartial || seen.Stats.IsPartial) && tries < ClusterAnswers.Tries) continue;
             if (seen.Nodes.Error is not null || answers.Disagreement is not { } why) return seen;
             if (answers.Master is null || tries == ClusterAnswers.Tries)
@@ -76,7 +79,7 @@ public sealed record SmokeObservation
         }
     }
 
-    /// <summary>Only what each node says of itself, within a short time.</summary>
+    /// <summary>Observes a cluster that has no master by sending only <c>GET /</c> to each node, with a short timeout.</summary>
     internal static async Task<SmokeObservation> WithoutMasterAsync(
         ElasticsearchClient client, string why, DateTimeOffset now, CancellationToken cancellation)
     {
@@ -111,7 +114,7 @@ public sealed record SmokeObservation
             }
             catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
             {
-                return new Failed("it does not answer in time");
+                return new Failed("the request timed out");
             }
         }
     }
@@ -120,7 +123,7 @@ public sealed record SmokeObservation
         ElasticsearchClient client, bool tls, DateTimeOffset now, CancellationToken cancellation)
     {
         List<int> counts = [];
-        // All at once: through the bastion each takes a second or two.
+        // Send all requests concurrently, because each takes a second or two through the bastion.
         var roots = client.Nodes.Select(async node =>
             (node.Authority, Root: await OfOneNodeAsync(client.Only(node).RootAsync(cancellation)!)));
         var asked = Task.WhenAll(roots);
@@ -172,7 +175,10 @@ public sealed record SmokeObservation
         }
     }
 
-    /// <summary>One node's 401 is a finding about that node. A wrong password ends the calls that go to the cluster.</summary>
+    /// <summary>
+    /// Records a 401 from a single node as a finding about that node. A wrong password is still detected, because the cluster-wide requests
+    /// then throw.
+    /// </summary>
     private static async Task<Reading<T>> OfOneNodeAsync<T>(Task<T?> read) where T : class
     {
         try
@@ -191,7 +197,7 @@ public sealed record SmokeObservation
         {
             return new(await read, NotRead: "this Elasticsearch does not have the feature");
         }
-        // A wrong password is no finding about the cluster.
+        // Let a 401 propagate, because a wrong password is not a problem of the cluster's health.
         catch (ElasticsearchException e) when (e.Status != HttpStatusCode.Unauthorized)
         {
             return new(null, e.Message) { IsPartial = e.Type == ElasticsearchException.TypePartial };
@@ -199,8 +205,8 @@ public sealed record SmokeObservation
     }
 
     /// <summary>
-    /// Marks the new replicas that only wait for other copies to move. The listing calls them unassigned, as it does a
-    /// replica that fits on no node, so Elasticsearch is asked why.
+    /// Lists the shard copies and marks new replicas that are only queued behind other recoveries. This needs the allocation explain API,
+    /// because the listing shows both queued and unallocatable replicas as unassigned.
     /// </summary>
     private static async Task<IReadOnlyList<ShardCopy>> ShardsAsync(ElasticsearchClient client, CancellationToken cancellation)
     {
@@ -209,7 +215,8 @@ public sealed record SmokeObservation
         var queued = new HashSet<string>();
         foreach (var copy in waiting.DistinctBy(copy => copy.ShardName))
         {
-            // When the first all wait in the queue, so do the rest. A replica that fits nowhere shows once the queue is shorter.
+            // If all explained replicas are queued, assume that the rest are too. An unallocatable replica is detected once the queue is
+            // shorter.
             if (queued.Count < MostExplained && !await IsQueuedAsync(client, copy, cancellation)) break;
 
             queued.Add(copy.ShardName);
@@ -226,7 +233,7 @@ public sealed record SmokeObservation
         }
         catch (ElasticsearchException)
         {
-            // The index may have been deleted meanwhile. The checks then look again.
+            // The index may have been deleted in the meantime, in which case the checks run again.
             return false;
         }
     }
@@ -239,15 +246,15 @@ public sealed record SmokeObservation
         return [.. (indices.Value ?? []).Where(index => index.IsMounted).Select(index => index.Name)];
     }
 
-    /// <param name="unread">Gets what <see cref="UnreadRepositories"/> tells.</param>
+    /// <param name="unread">Receives the entries for <see cref="UnreadRepositories"/>.</param>
     private static async Task<IReadOnlyList<SnapshotInfo>> SnapshotsAsync(
         ElasticsearchClient client, Dictionary<string, string> unread, CancellationToken cancellation)
     {
-        // Requests that begin together share one RunCommand on the bastion. So Quorum's repository is listed before it is known to exist.
+        // List Quorum's repository before checking that it exists, because concurrent requests share one RunCommand on the bastion.
         var ofQuorums = RecentAsync(RepositoryGoal.DefaultName);
         var all = new List<SnapshotInfo>();
 
-        // A repository that is only read is another cluster's.
+        // Skip read-only repositories, which belong to other clusters.
         var repositories = await client.RepositoriesAsync(cancellation);
         foreach (var repository in repositories.Where(each => each.Settings.GetValueOrDefault("readonly") != "true"))
         {
@@ -261,7 +268,7 @@ public sealed record SmokeObservation
         Task<Reading<List<SnapshotInfo>>> RecentAsync(string name) => TryAsync(WholeSnapshots.ReadRecentAsync(client, name, cancellation)!);
     }
 
-    /// <param name="trusted">Gets what <see cref="Trusted"/> tells.</param>
+    /// <param name="trusted">Receives the entries for <see cref="Trusted"/>.</param>
     private static async Task<IReadOnlyList<CertificateInfo>?> CertificatesAsync(
         ElasticsearchClient client, bool tls, Dictionary<string, string[]> trusted, CancellationToken cancellation)
     {

@@ -9,11 +9,16 @@ using Quorum.Snapshots.Choice;
 
 namespace Quorum.Status.Checks;
 
-/// <summary>Says how much a restore from one repository would lose. Each is judged alone, so a fresh one hides no dead one.</summary>
+/// <summary>
+/// The age of a repository's newest complete snapshot. Each repository is checked separately, so that a recent snapshot in one cannot hide
+/// failures in another.
+/// </summary>
 /// <param name="Text">The finding, for the smoke test.</param>
 internal sealed record SnapshotAge(string Repository, bool IsInTime, [property: JsonIgnore] string Text)
 {
-    /// <summary>When the newest whole snapshot began. Later writes may be missing in it. Null when there is none.</summary>
+    /// <summary>
+    /// The start time of the newest complete snapshot, or null if there is none. Later writes may not be in the snapshot.
+    /// </summary>
     public DateTimeOffset? SavedUntil { get; init; }
 
     /// <returns>Empty when the repositories could not be read.</returns>
@@ -21,7 +26,7 @@ internal sealed record SnapshotAge(string Repository, bool IsInTime, [property: 
     {
         if (seen.Repositories.Value is not { } registered || seen.Snapshots.Value is null) return [];
 
-        // A program on Quorum's classes may have given its repository another name.
+        // A program that uses Quorum as a library may have given its repository a different name.
         var written = registered.Where(each => each.Settings.GetValueOrDefault("readonly") != "true").Select(each => each.Name);
         var others = written.Except([RepositoryGoal.BackupName]).ToList();
         var own = others is [] || others.Contains(RepositoryGoal.DefaultName) ? [RepositoryGoal.DefaultName] : others;
@@ -32,14 +37,16 @@ internal sealed record SnapshotAge(string Repository, bool IsInTime, [property: 
     }
 
     public string Describe(DateTimeOffset now) => SavedUntil is { } since
-        ? $"a restore from {Repository} would lose the last {Durations.Text(now - since)}{(IsInTime ? "" : ", which is more than planned")}"
+        ? $"the newest complete snapshot in repository {Repository} is {Durations.Text(now - since)} old"
+            + $"{(IsInTime ? "" : ", which is older than the schedule allows")}; a restore would lose later writes"
         : Text;
 
     private static SnapshotAge Of(SmokeObservation seen, List<string> repositories, SnapshotSchedule schedule)
     {
         var name = Words.List(repositories);
-        if (seen.Repositories.Value!.All(each => !repositories.Contains(each.Name))) return new(name, false, $"{name} is not registered");
-        if (seen.UnreadRepositories.TryGetValue(name, out var why)) return new(name, false, $"{name} cannot be read: {why}");
+        if (seen.Repositories.Value!.All(each => !repositories.Contains(each.Name)))
+            return new(name, false, $"repository {name} is not registered");
+        if (seen.UnreadRepositories.TryGetValue(name, out var why)) return new(name, false, $"repository {name} cannot be read: {why}");
 
         var recent = seen.Snapshots.Value!.Where(snapshot => repositories.Contains(snapshot.Repository)).ToList();
         var newest = seen.Shards.Value is null
@@ -50,14 +57,17 @@ internal sealed record SnapshotAge(string Repository, bool IsInTime, [property: 
         var age = seen.At - newest.Ended!.Value;
         var text = string.Create(CultureInfo.InvariantCulture, $"{newest.Repository}/{newest.Snapshot} is {age.TotalHours:0.#} h old");
         var isInTime = age <= schedule.AllowedAge;
-        if (!isInTime) text += string.Create(CultureInfo.InvariantCulture, $", allowed {schedule.AllowedAge.TotalHours:0.#} h");
-        if (!isInTime && recent.Exists(other => other.Ended > newest.Ended)) text += "; no newer one holds the whole cluster";
+        if (!isInTime) text += string.Create(CultureInfo.InvariantCulture, $", but the limit is {schedule.AllowedAge.TotalHours:0.#} h");
+        if (!isInTime && recent.Exists(other => other.Ended > newest.Ended)) text += "; no newer snapshot contains the entire cluster";
         return new(name, isInTime, text) { SavedUntil = newest.Started ?? newest.Ended };
     }
 
-    /// <summary>A deployment does not wait for a large cluster's first backup.</summary>
+    /// <summary>
+    /// Returns the result for a repository with no complete snapshot. A first backup that is still running passes, so that deploying a
+    /// large cluster does not have to wait for it.
+    /// </summary>
     private static SnapshotAge Without(string name, List<SnapshotInfo> recent) =>
         name == RepositoryGoal.BackupName && recent.Exists(each => each.IsRunning && ClusterSnapshots.IsFor("first", each.Snapshot))
-            ? new(name, true, $"the first snapshot in {name} is still being taken")
-            : new(name, false, $"no successful snapshot in {name} holds the whole cluster");
+            ? new(name, true, $"the first snapshot in repository {name} is still being taken")
+            : new(name, false, $"no successful snapshot in repository {name} contains the entire cluster");
 }
