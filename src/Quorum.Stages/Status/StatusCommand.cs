@@ -18,7 +18,7 @@ using Quorum.Smoke;
 
 namespace Quorum.Status;
 
-/// <summary>Shows the cluster's health and nodes: once, again and again in place, or as JSON.</summary>
+/// <summary>Shows the cluster's health and nodes, either once, as a continuously updated screen, or as JSON.</summary>
 internal sealed record StatusCommand(bool Watch, bool Json) : View
 {
     private static readonly TimeSpan WatchEvery = TimeSpan.FromSeconds(2);
@@ -27,7 +27,7 @@ internal sealed record StatusCommand(bool Watch, bool Json) : View
 
     public override bool RunsUntilInterrupted => Watch;
 
-    /// <summary>The pause between two screens discards the facts.</summary>
+    /// <summary>Cached facts are safe to use, because the cache is cleared between two screen updates.</summary>
     public override bool SharesFacts => true;
 
     protected override async Task ShowAsync(CommandRun run)
@@ -42,7 +42,7 @@ internal sealed record StatusCommand(bool Watch, bool Json) : View
         }
         catch (Exception failure) when (failure is StageException or ElasticsearchException)
         {
-            // A command that ended halfway may be why the cluster cannot be read, as after a part of Destroy.
+            // An interrupted command, such as a partial Destroy, may be the reason why the cluster cannot be read.
             var works = await UnfinishedAsync(run);
             if (works is []) throw;
 
@@ -55,7 +55,7 @@ internal sealed record StatusCommand(bool Watch, bool Json) : View
         }
     }
 
-    /// <returns>Null unless a service of AWS has answered that it is out of order.</returns>
+    /// <returns>The exception caused by a 5xx response from an AWS service, or null if there is none.</returns>
     private static Exception? OutageIn(Exception? failure) => failure switch
     {
         null => null,
@@ -63,29 +63,32 @@ internal sealed record StatusCommand(bool Watch, bool Json) : View
         _ => OutageIn(failure.InnerException),
     };
 
-    /// <summary>Without SSM there is no login for the cluster. Its tasks and its alarms still say how it is.</summary>
+    /// <summary>
+    /// Builds the error for an AWS outage. Without SSM, Quorum cannot log in to the cluster, so it reports the ECS tasks and alarms
+    /// instead.
+    /// </summary>
     private static async Task<StageException> WithWhatIsKnownAsync(CommandRun run, Exception outage)
     {
         var slots = run.Settings.Infra.Slots.Select(slot => slot.Name).ToList();
-        var tasks = await AwsFailures.OrElse(_ => "ECS does not answer", async () =>
+        var tasks = await AwsFailures.OrElse(_ => "ECS does not respond", async () =>
         {
             var all = await RunningTasks.ReadAsync(run.Context.Aws.Ecs, run.Settings.EcsClusterName, slots, run.Cancellation);
             var without = slots.Except(all.Where(task => task.Status == "RUNNING").Select(task => task.Slot)).ToList();
-            return without is [] ? "each slot has one" : $"none runs in {Words.List(without)}";
+            return without is [] ? "running in every slot" : $"not running in {Words.List(without)}";
         });
         var alarms = await AwsFailures.OrElse(_ => ["not known"], () => FiringAlarms.ReadAsync(run.Settings, run.Cancellation));
 
         string[] lines =
         [
-            $"The cluster cannot be asked, because a service of AWS is down: {outage.Message}",
+            $"The cluster cannot be queried, because an AWS service is down: {outage.Message}",
             $"tasks: {tasks}",
-            $"alarms: {(alarms is [] ? "none fires" : string.Join("; ", alarms))}",
+            $"alarms: {(alarms is [] ? "none firing" : string.Join("; ", alarms))}",
         ];
-        Remedy remedy = $"nodes that run do not need that service; see the AWS Health Dashboard, wait, then {Advice.Status}";
+        Remedy remedy = $"running nodes do not need that service; check the AWS Health Dashboard, wait, then run {Advice.Status}";
         return new(string.Join(Environment.NewLine, lines), remedy, outage);
     }
 
-    /// <summary>Returns the works that no run is busy with. The list is empty when they cannot be read.</summary>
+    /// <summary>Returns the unfinished commands that are no longer running, or an empty list if their record cannot be read.</summary>
     private static async Task<IReadOnlyList<WorkRecord>> UnfinishedAsync(CommandRun run)
     {
         var context = run.Context;
@@ -100,15 +103,15 @@ internal sealed record StatusCommand(bool Watch, bool Json) : View
             if (holder is null) return works;
 
             throw new StageException(
-                $"{works[0]} is under way, {works[0].Origin}. The cluster cannot be read at this point of it.",
-                $"wait, then {Advice.Status}");
+                $"{works[0]} is under way, {works[0].Origin}. The cluster cannot be read during this step of the command.",
+                $"wait, then run {Advice.Status}");
         });
     }
 
     private static async Task<ClusterStatus> WithEndingsAsync(
         ClusterStatus status, ProvisionedCluster cluster, CancellationToken cancellation)
     {
-        // In a red cluster the security index may be away, and a question about keys would then wait for it.
+        // In a red cluster the security index may be unavailable, and a query for API keys would then hang.
         var reader = new EndingsReader(cluster) { AsksCluster = status.Health is HealthStatus.Green or HealthStatus.Yellow };
         var endings = await reader.ReadAsync(cancellation);
         return status with { Endings = endings.All, Errors = [.. status.Errors, .. endings.Unread] };

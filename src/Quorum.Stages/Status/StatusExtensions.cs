@@ -2,7 +2,7 @@ using Quorum.Pipeline;
 
 namespace Quorum.Status;
 
-/// <summary>Gives a cluster the reader of its status.</summary>
+/// <summary>Provides the status reader for a provisioned cluster.</summary>
 internal static class StatusExtensions
 {
     extension(ProvisionedCluster cluster)

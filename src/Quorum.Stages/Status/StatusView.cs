@@ -110,8 +110,8 @@ public static class StatusView
         {
             // These lines have no arrow, because giving up is a choice and not the next step.
             lines.Add($"move under way: {move}; writes are refused until the last round");
-            lines.Add($"  to give it up: {OpenMove.Deleting([])}");
-            lines.Add($"  to use what has come: {OpenMove.Keeping([])}");
+            lines.Add($"  to abandon the move: {OpenMove.Deleting([])}");
+            lines.Add($"  to use the data copied so far: {OpenMove.Keeping([])}");
         }
 
         return lines;
@@ -142,7 +142,7 @@ public static class StatusView
             ("deployment under way", status.Deployments, Color.Yellow),
             (status.IsBeingChanged ? "being reshaped" : "at the next Deploy", status.Reshaping, Color.Yellow),
             ("task", status.Remarks, Color.Yellow),
-            (status.IsBeingChanged ? "for now" : "left over", status.Leftovers, Color.Yellow),
+            (status.IsBeingChanged ? "temporary" : "left over", status.Leftovers, Color.Yellow),
             ("could not be read", status.Errors, Color.Red),
         ];
         foreach (var list in lists)
@@ -153,7 +153,7 @@ public static class StatusView
             yield return new Text($"snapshots: {age.Describe(status.At)}\n", new Style(age.IsInTime ? Color.Default : Color.Yellow));
         if (status.Kibana is { } kibana) yield return new Text($"Kibana: {kibana}\n");
         if (status.Endings.FirstOrDefault(ending => !ending.IsDue(status.At)) is { } next)
-            yield return new Text($"not due yet: {next.Describe(status.At)}\n");
+            yield return new Text($"next deadline: {next.Describe(status.At)}\n");
         if (status.Deployed is { } deployed) yield return new Text($"deployed: {deployed}\n");
         if (status.LastRoll.Length > 0) yield return new Text($"last roll: {status.LastRoll}\n");
     }

@@ -20,21 +20,22 @@ using Quorum.Snapshots.Repair;
 
 namespace Quorum.Status;
 
-/// <summary>Adds to an observation what explains it: stopped tasks, last log lines, allocation explanations.</summary>
+/// <summary>Collects the evidence that explains an observation: stopped tasks, recent log lines and allocation explanations.</summary>
 internal sealed class SymptomReader(StageContext context, ProvisionedCluster cluster, ElasticsearchClient client)
 {
     private const int IndicesExplained = 20;
     private const int ShardsSearched = 5;
 
     /// <summary>
-    /// A file system has a little less room than its volume. With much less, it has not followed an enlargement yet.
+    /// A file system is always slightly smaller than its volume. Below this fraction, it has not yet been extended after the volume was
+    /// enlarged.
     /// </summary>
     private const double GrownShare = 0.8;
 
-    /// <summary>The record of what is under way has a command that restarts slots.</summary>
+    /// <summary>True if a command that restarts slots is recorded as unfinished.</summary>
     public bool IsWorkUnfinished { get; init; }
 
-    /// <summary>ECS has just failed to answer, so it is not asked again.</summary>
+    /// <summary>The error of an ECS request that has just failed. If set, ECS is not queried again.</summary>
     public string? WhyEcsIsUnread { get; init; }
 
     public async Task<Symptoms> ReadAsync(
@@ -80,7 +81,7 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
         };
     }
 
-    /// <summary>Reads from a slot's log why its node does not join. An unreadable log counts as an empty one.</summary>
+    /// <summary>Reads a slot's log to find out why its node does not join. An unreadable log is treated as empty.</summary>
     public static async Task<JoinTrouble> TroubleAsync(
         StageContext context, InfraOutputs infra, string slot, SlotService service, CancellationToken cancellation)
     {
@@ -99,7 +100,10 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
         return lives?.Expired is { } what ? (what, CertificateEndings.WayOut(lives)) : null;
     }
 
-    /// <summary>Reads the layout only when copies are missing or a roll is unfinished, and every slot is in.</summary>
+    /// <summary>
+    /// Finds an index whose settings block allocation. This runs only if every slot is in the cluster, and either copies are unassigned or
+    /// a roll is unfinished.
+    /// </summary>
     private async Task<CrampedIndex?> CrampedAsync(
         SmokeObservation seen, RollRecord? record, CancellationToken cancellation)
     {
@@ -170,7 +174,7 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
         };
     }
 
-    /// <returns>Null where the instance type does not decide about the memory.</returns>
+    /// <returns>Null if the node's memory does not depend on the instance type.</returns>
     private async Task<Remedy?> MoreMemoryAsync(SlotOutputs slot, CancellationToken cancellation)
     {
         var infra = context.Settings.Infra;
@@ -179,11 +183,11 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
 
         var present = (await cluster.Site.TypesAsync(cancellation))[slot.Name].FirstOrDefault(declared);
         if (TaskDefinitionSpec.MemoryMiB(declared) > TaskDefinitionSpec.MemoryMiB(present))
-            return $"{Advice.Deploy} moves it to {declared}";
+            return $"to move the slot to instance type {declared}, run {Advice.Deploy}";
 
         var (setting, file) = (GroupDefault.TypeSettingOf(infra, slot.Group), ParameterFile.For(context.Settings.Profile));
         var larger = InstanceTypes.Larger(present) ?? "a type with more memory";
-        return $"set {setting} to {larger} in {file}, then {Advice.Deploy}";
+        return $"set {setting} to {larger} in {file}, then run {Advice.Deploy}";
     }
 
     private SlotSymptoms AsMember(SlotSymptoms known, SlotOutputs slot, NodeInfo member, SmokeObservation seen)
@@ -205,8 +209,8 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
     }
 
     /// <summary>
-    /// Says why a service keeps failing, or returns null. A single ended task does not count, nor do tasks that ended
-    /// with their instance, because ECS starts another.
+    /// Returns the reason why a service keeps failing, or null. A single stopped task does not count, nor do tasks that stopped with their
+    /// instance, because ECS replaces them.
     /// </summary>
     private string? FailureOf(SlotService service)
     {
@@ -263,10 +267,12 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
         var searches = await Task.WhenAll(
             copies.Select(copy => client.SearchForShardAsync(copy.Index, copy.Shard, cancellation)));
         var found = copies.Zip(searches).Where(shard => shard.Second.OutdatedOn is not null);
-        return [.. found.Select(shard => $"{shard.Second.OutdatedOn} has an outdated one of {shard.First.ShardName}")];
+        return [.. found.Select(shard => $"{shard.Second.OutdatedOn} has an outdated copy of {shard.First.ShardName}")];
     }
 
-    /// <summary>A role that may not read the record sees no unfinished mending.</summary>
+    /// <summary>
+    /// Returns the indices whose repair by a restore is unfinished. The list is empty if the role cannot read the record.
+    /// </summary>
     private async Task<string[]> MendingAsync(string? uuid, SmokeObservation seen, CancellationToken cancellation)
     {
         if (uuid is null || seen.Shards.Value is not { } shards) return [];

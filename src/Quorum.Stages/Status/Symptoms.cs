@@ -10,13 +10,13 @@ namespace Quorum.Status;
 /// <param name="ParameterFile">The parameter file of this run's profile.</param>
 internal sealed record Symptoms(string ClusterName, string ParameterFile, IReadOnlyList<SlotSymptoms> Slots)
 {
-    /// <summary>What this run's profile declares.</summary>
+    /// <summary>The infrastructure settings of this run's profile.</summary>
     public InfraConfig? Infra { get; init; }
 
-    /// <summary>Null when ECS has answered.</summary>
+    /// <summary>The reason why ECS could not be read, or null if it responded.</summary>
     public string? WhyEcsIsUnread { get; init; }
 
-    /// <summary>The UUID that the first deployment noted; null until it has ended.</summary>
+    /// <summary>The cluster UUID that the first deployment recorded, or null if that deployment has not finished.</summary>
     public string? FormedAs { get; init; }
 
     /// <summary>The UUID of the cluster that has a master; null when none was found.</summary>
@@ -27,39 +27,40 @@ internal sealed record Symptoms(string ClusterName, string ParameterFile, IReadO
 
     public HealthStatus Health { get; init; }
 
-    /// <summary>How many nodes the master counts; null when it did not say.</summary>
+    /// <summary>The number of nodes that the master reports, or null if unknown.</summary>
     public int? Members { get; init; }
 
     /// <summary>
-    /// What the list of nodes lacked; null when it was whole. With a partial list, no slot is known to be in or out.
+    /// The error of an incomplete node list, or null if the list is complete. An incomplete list cannot show which slots are in the
+    /// cluster.
     /// </summary>
     public string? Partial { get; init; }
 
     /// <summary>Another run holds the lock.</summary>
     public bool IsBeingChanged { get; init; }
 
-    /// <summary>The changes that a run began or left behind, and that a deployment finishes.</summary>
+    /// <summary>The changes that an earlier run left unfinished, and that a deployment will finish.</summary>
     public IReadOnlyList<string> Unfinished { get; init; } = [];
 
-    /// <summary>Elasticsearch's explanations, those of primaries first.</summary>
+    /// <summary>Elasticsearch's allocation explanations for unassigned shards, with primaries first.</summary>
     public IReadOnlyList<UnassignedShards> Unassigned { get; init; } = [];
 
-    /// <summary>An index whose settings keep copies off the nodes, or keep a roll from going on.</summary>
+    /// <summary>An index whose settings prevent shard copies from being allocated, or a roll from continuing.</summary>
     public CrampedIndex? Cramped { get; init; }
 
-    /// <summary>The indices that a restore has begun to mend, and has not finished.</summary>
+    /// <summary>The indices that a restore has started but not finished repairing.</summary>
     public IReadOnlyList<string> Mending { get; init; } = [];
 
     /// <summary>Indices that a full disk has blocked.</summary>
     public IReadOnlyList<string> ReadOnly { get; init; } = [];
 
-    /// <summary>Which certificates end soon; null when none does.</summary>
+    /// <summary>A description of the certificates that expire soon, or null if there are none.</summary>
     public string? Expiring { get; init; }
 
-    /// <summary>Which certificates have expired and when, by the dates in SSM; null when none has.</summary>
+    /// <summary>The certificates that have expired according to the dates in SSM, and the next step. Null if none has expired.</summary>
     public (string What, Remedy WayOut)? Expired { get; init; }
 
-    /// <summary>The step at which a rotation stands; null when none is under way.</summary>
+    /// <summary>The current step of a secret rotation, or null if no rotation is in progress.</summary>
     public RotationStep? Rotation { get; init; }
 
     /// <summary>The nodes that trust a CA that has been replaced.</summary>
@@ -70,17 +71,18 @@ internal sealed record Symptoms(string ClusterName, string ParameterFile, IReadO
 internal sealed record UnassignedShards(string Index, IReadOnlyList<string> Shards, bool IsLost, string Why)
 {
     /// <summary>
-    /// The feature that a system index belongs to; null for other indices. Only the whole feature can be restored.
+    /// The feature that a system index belongs to, or null for other indices. A system index can be restored only with its entire feature
+    /// state.
     /// </summary>
     public string? Feature { get; init; }
 
-    /// <summary>Says for each lost shard with an outdated copy where that is.</summary>
+    /// <summary>The locations of outdated copies of the lost shards.</summary>
     public IReadOnlyList<string> Outdated { get; init; } = [];
 
-    /// <summary>Elasticsearch no longer retries these copies.</summary>
+    /// <summary>True if Elasticsearch has stopped retrying the allocation of these copies.</summary>
     public bool IsGivenUp { get; init; }
 
-    /// <summary>How many copies of a shard fit; null unless the index wants more.</summary>
+    /// <summary>The maximum number of copies of a shard that the nodes can hold. Null unless the index requires more.</summary>
     public int? MostCopies { get; init; }
 
     /// <summary>True for the index that holds the users and roles.</summary>
@@ -99,42 +101,42 @@ internal sealed record SlotSymptoms(string Name, SlotState State)
 
     public string InstanceType { get; init; } = "";
 
-    /// <summary>Its node is in the cluster, even if ECS was told to stop it.</summary>
+    /// <summary>True if the slot's node is in the cluster, even if ECS has been instructed to stop it.</summary>
     public bool IsMember { get; init; }
 
     /// <summary>Null when the slot has a connected agent, or EC2 could not be read.</summary>
     public SlotMachine? Machine { get; init; }
 
-    /// <summary>How it gets more memory; null unless it keeps failing for lack of that.</summary>
+    /// <summary>Advice on giving the slot more memory. Null unless the slot keeps running out of memory.</summary>
     public Remedy? MoreMemory { get; init; }
 
-    /// <summary>It is stopped, and ECS has no service that could be asked to start it.</summary>
+    /// <summary>True if the slot is stopped and has no ECS service.</summary>
     public bool LacksService { get; init; }
 
-    /// <summary>What ECS or the node's log says of a slot that is not in the cluster.</summary>
+    /// <summary>The reason why the slot is not in the cluster, from ECS or the node's log.</summary>
     public string? Cause { get; init; }
 
-    /// <summary>The UUID of the cluster that its data belongs to; null when that is not known.</summary>
+    /// <summary>The UUID of the cluster that the slot's data belongs to, or null if unknown.</summary>
     public string? DataOf { get; init; }
 
-    /// <summary>Its node says that it has never been in a cluster.</summary>
+    /// <summary>True if the slot's node reports that it has never been in a cluster.</summary>
     public bool IsEmpty { get; init; }
 
     /// <summary>True for the data node that started last.</summary>
     public bool IsYoungest { get; init; }
 
-    /// <summary>Its disk is above the low watermark.</summary>
+    /// <summary>True if the slot's disk usage is above the low watermark.</summary>
     public bool IsFull { get; init; }
 
-    /// <summary>Its volume is a folder on this machine's disk.</summary>
+    /// <summary>True if the slot's volume is a folder on this machine's disk.</summary>
     public bool IsOnAFolder { get; init; }
 
-    /// <summary>The size of its volume in GiB.</summary>
+    /// <summary>The size of the slot's volume in GiB.</summary>
     public int VolumeSize { get; init; }
 
-    /// <summary>Its file system is still smaller than its volume.</summary>
+    /// <summary>True if the slot's file system has not yet grown to the size of its volume.</summary>
     public bool IsGrowing { get; init; }
 
-    /// <summary>The node group that sets its volume's size; null when the parameter <c>VolumeSize</c> does.</summary>
+    /// <summary>The node group that sets the slot's volume size, or null if the <c>VolumeSize</c> parameter sets it.</summary>
     public string? SizedBy { get; init; }
 }

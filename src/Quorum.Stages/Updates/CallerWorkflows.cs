@@ -7,8 +7,8 @@ using YamlDotNet.RepresentationModel;
 namespace Quorum.Updates;
 
 /// <summary>
-/// A team's workflows that call Quorum's reusable ones. GitHub reads them only at the top of a repository, even where
-/// the cluster is in a subfolder. They are edited as text, so the team's comments and layout stay.
+/// Updates a team's workflows that call Quorum's reusable workflows. GitHub reads workflows only at the repository root, even if the
+/// cluster is in a subfolder. The files are edited as text to preserve the team's comments and layout.
 /// </summary>
 internal sealed partial class CallerWorkflows
 {
@@ -24,22 +24,22 @@ internal sealed partial class CallerWorkflows
         _folder = Path.GetRelativePath(_top, _root).Replace('\\', '/');
     }
 
-    /// <summary>Whether a job for production gets the <see cref="ProductionGate"/> if it lacks it.</summary>
+    /// <summary>True to add the <see cref="ProductionGate"/> condition to production jobs that lack it.</summary>
     public bool AddsGate { get; init; }
 
-    /// <summary>Has the workflows that the team's came from. Null merges no changes into them.</summary>
+    /// <summary>The template version that the team's workflows were created from. If null, no template changes are merged.</summary>
     public TemplateLock? CameFrom { get; init; }
 
     public string WhereGitHubLooks => WorkflowsOf(_top);
 
     public bool AreMisplaced => Misplaced.Any();
 
-    /// <summary>What <see cref="Edits"/> left for the team to do.</summary>
+    /// <summary>The manual steps that remain for the team after <see cref="Edits"/>.</summary>
     public SortedSet<string> Warnings { get; } = new(StringComparer.Ordinal);
 
     private IEnumerable<string> Misplaced => _top == _root ? [] : CallersIn(_root);
 
-    /// <param name="source">Has the commit that the workflows shall call. Null leaves the commits as they are.</param>
+    /// <param name="source">The template lock with the commit that the workflows should call. Null leaves the commits unchanged.</param>
     public List<FileEdit> Edits(TemplateLock? source)
     {
         var edits = new List<FileEdit>();
@@ -65,17 +65,21 @@ internal sealed partial class CallerWorkflows
         return edits;
     }
 
-    /// <summary>Tells this cluster's files, runs and concurrency groups from the others of the repository.</summary>
+    /// <summary>
+    /// The prefix that distinguishes this cluster's workflow files, runs and concurrency groups from others in the repository.
+    /// </summary>
     private string Prefix => $"{NoName().Replace(_folder, "-").Trim('-')}-";
 
-    /// <summary>Returns the top of the cluster's git repository, or the root when there is none.</summary>
+    /// <summary>
+    /// Returns the root of the git repository that contains the cluster's folder, or the folder itself if there is no repository.
+    /// </summary>
     private static string TopOf(string root)
     {
         var top = root;
         while (top is not null && !Path.Exists(Path.Combine(top, ".git"))) top = Path.GetDirectoryName(top);
         if (top is null || top == root) return root;
 
-        // A repository that ignores the folder, as one of a home folder does, is not the cluster's.
+        // A repository that ignores this folder, such as a repository in the home directory, is not the cluster's repository.
         var isIgnored = Git.Run(root, "check-ignore", "--quiet", "build.sh") == 0;
         return isIgnored ? root : top;
     }
@@ -96,19 +100,19 @@ internal sealed partial class CallerWorkflows
         var all = Calls(file, text);
         var calls = all.FindAll(call => call.TakesFolder);
 
-        // A call without a folder means the cluster at the top of the repository, and there may be none.
+        // A call without a folder input refers to a cluster at the repository root, which may not exist.
         var lacksFolder = _top != _root && calls.Any(call => call.Folder is null);
         if (lacksFolder && !Directory.Exists(Path.Combine(_top, "images", "elasticsearch")))
         {
-            Warnings.Add($"{file} names no folder. "
-                + $"If it is for this cluster, add 'folder: {_folder}' under 'with:' and run Update.");
+            Warnings.Add($"{file} does not specify a folder. "
+                + $"If the workflow is for this cluster, add 'folder: {_folder}' under 'with:' and run Update.");
         }
 
         var own = calls.FindAll(call => Path.GetRelativePath(_root, Path.Combine(_top, call.Folder ?? ".")) == ".");
         return own is [] ? [] : all.FindAll(call => own.Contains(call) || !call.TakesFolder);
     }
 
-    /// <param name="called">The reusable workflows that the files at the top already call for this cluster.</param>
+    /// <param name="called">The reusable workflows that workflows at the repository root already call for this cluster.</param>
     /// <returns>Null when the file stays where it is.</returns>
     private FileEdit? MoveToTheTop(string file, HashSet<string> called, TemplateLock? source)
     {
@@ -118,7 +122,7 @@ internal sealed partial class CallerWorkflows
         if (File.Exists(to) || calls.Any(call => called.Contains(call.Workflow)))
         {
             Warnings.Add(
-                $"GitHub does not run {file}, and {WhereGitHubLooks} already has one like it. Delete or move it.");
+                $"GitHub does not run {file}, and {WhereGitHubLooks} already has a similar workflow. Delete or move the unused file.");
             return null;
         }
 
@@ -130,7 +134,7 @@ internal sealed partial class CallerWorkflows
         return new("moved the workflows to", to, ForTheTop(edited), file);
     }
 
-    /// <returns>The last call comes first, so that an edit does not move those that are still to come.</returns>
+    /// <returns>The calls in reverse order, so that editing one does not shift the positions of the remaining calls.</returns>
     private List<Call> Calls(string file, string text)
     {
         if (YamlSyntax.FirstError(text) is (var line, _)) return Unread(line);
@@ -159,7 +163,7 @@ internal sealed partial class CallerWorkflows
 
         List<Call> Unread(long number)
         {
-            Warnings.Add($"{file} is left as it is, because line {number} is not YAML. Correct it and run Update.");
+            Warnings.Add($"{file} was not updated, because line {number} is not valid YAML. Correct it and run Update.");
             return [];
         }
     }
@@ -177,11 +181,11 @@ internal sealed partial class CallerWorkflows
             || source.Repository.Equals(named, StringComparison.OrdinalIgnoreCase);
         var namesCommit = commit == TemplateLock.NoCommit || FullHash().IsMatch(commit);
 
-        // A branch, a tag or another repository is the team's choice.
+        // Do not change a reference to a branch, a tag or another repository, because the team chose it deliberately.
         if (!isSameRepository || !namesCommit)
         {
             Warnings.Add($"the workflows still call {repository} at {commit}. "
-                + $"The packages go with {source.Repository} at {source.Commit}.");
+                + $"The installed Quorum packages expect {source.Repository} at commit {source.Commit}.");
             return text;
         }
 
@@ -201,8 +205,8 @@ internal sealed partial class CallerWorkflows
         return text;
     }
 
-    /// <summary>Merges what Quorum has changed in a workflow of the template into the team's file of that name.</summary>
-    /// <param name="edits">Gets a result that needs a person. The team's text is then returned as it is.</param>
+    /// <summary>Merges Quorum's changes to a template workflow into the team's workflow of the same name.</summary>
+    /// <param name="edits">Receives the merge result if it needs manual review. The team's text is then returned unchanged.</param>
     private string WithChanges(string file, string text, TemplateLock? source, List<FileEdit> edits)
     {
         var name = Path.GetFileName(file);
@@ -216,7 +220,7 @@ internal sealed partial class CallerWorkflows
             : TextMerge.Merge(name, AsWritten(file, last, call), AsWritten(file, next, call), teams);
         merged = merged == teams ? text : merged.ReplaceLineEndings(text.Contains('\r', StringComparison.Ordinal) ? "\r\n" : "\n");
 
-        // GitHub refuses a whole file that passes an input which the called commit does not have.
+        // GitHub rejects an entire workflow file if it passes an input that the called commit does not define.
         var callsOwnChoice = call.Commit != source.Commit;
         var needsPerson = merged != text && (!isClean || callsOwnChoice);
         if (needsPerson) edits.Add(new("wrote", file + TextMerge.Suffix, merged));
@@ -230,10 +234,10 @@ internal sealed partial class CallerWorkflows
     }
 
     private static string WaitingWarning(string path) =>
-        $"{path} lacks Quorum's changes, because what it calls may not know them. They are in {path}{TextMerge.Suffix}. "
-        + "Once the workflows that it calls are of this version, copy that file over it, and delete the copy.";
+        $"Quorum's changes were not applied to {path}, because the workflows that it calls may not support them. "
+        + $"Once it calls the workflows of this version, replace it with {path}{TextMerge.Suffix} and delete the {TextMerge.Suffix} file.";
 
-    /// <summary>Returns a workflow of the template as it would stand in this repository, without any edits.</summary>
+    /// <summary>Returns a template workflow as it would appear in this repository if the team had not edited it.</summary>
     private string AsWritten(string file, string template, Call call)
     {
         var text = template
@@ -264,7 +268,9 @@ internal sealed partial class CallerWorkflows
 
     private static string Indent(YamlMappingNode map) => new(' ', (int)map.Children[0].Key.Start.Column - 1);
 
-    /// <summary>A change elsewhere in the repository shall neither start this workflow nor cancel it.</summary>
+    /// <summary>
+    /// Adds a name prefix and a path filter, so that changes elsewhere in the repository neither start nor cancel this workflow.
+    /// </summary>
     private string ForTheTop(string text)
     {
         text = NameOrGroup().Replace(text, name => $"{name.Value}{Prefix}");
@@ -304,7 +310,9 @@ internal sealed partial class CallerWorkflows
 
         public string Commit => Target.Groups["commit"].Value;
 
-        /// <summary>Two workflows only start or cancel runs, and have no input "folder". GitHub refuses an unknown input.</summary>
+        /// <summary>
+        /// False for the two workflows that only start or cancel runs. They have no "folder" input, and GitHub rejects unknown inputs.
+        /// </summary>
         public bool TakesFolder => Workflow is not ("deploy-again" or "make-way");
 
         public string? Folder => (Child(Child(Job, "with"), "folder") as YamlScalarNode)?.Value;

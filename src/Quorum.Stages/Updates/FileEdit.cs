@@ -1,7 +1,7 @@
 namespace Quorum.Updates;
 
 /// <summary>A file's new text.</summary>
-/// <param name="Verb">Tells people what happens to the file, e.g. <c>updated</c> or <c>added</c>.</param>
+/// <param name="Verb">The verb that describes the edit in the summary, e.g. <c>updated</c> or <c>added</c>.</param>
 /// <param name="MovedFrom">The file that this one replaces.</param>
 internal sealed record FileEdit(string Verb, string File, string Text, string? MovedFrom = null)
 {

@@ -16,7 +16,7 @@ internal sealed record PinAmiCommand : Command
     {
         if (!await run.Context.IsLocalCloudDownAsync(run.Cancellation)) return await PinAsync(run, write: false);
 
-        const string why = "the embedded AWS does not run, so it cannot be asked";
+        const string why = "its id is unknown, because the embedded AWS is not running";
         return StageOutcome.Planned(Name, $"would write the recommended AMI: {why}");
     }
 

@@ -4,18 +4,20 @@ using YamlDotNet.RepresentationModel;
 namespace Quorum.Updates;
 
 /// <summary>
-/// The condition by which a variable makes production wait for a manual start. It stands in the team's own workflow, so
-/// a new commit of Quorum's workflows does not bring it.
+/// The job condition that makes production deployments wait for a manual start when PRODUCTION_BY_HAND is true. It belongs in the team's
+/// own workflow, so calling a newer commit of Quorum's workflows does not add it.
 /// </summary>
 internal static class ProductionGate
 {
-    /// <summary>An update to this release adds the condition. Later, its absence is the team's choice.</summary>
+    /// <summary>
+    /// The release whose update adds the condition. Later updates assume that the team removed a missing condition on purpose.
+    /// </summary>
     public static readonly Version BroughtBy = new(1, 2, 0);
 
     private const string Variable = "PRODUCTION_BY_HAND";
     private const string Condition = $"vars.{Variable} != 'true' || github.event_name == 'workflow_dispatch'";
 
-    /// <summary>Returns true for a job that deploys production and does not look at the variable.</summary>
+    /// <summary>Returns true for a job that deploys production without checking PRODUCTION_BY_HAND.</summary>
     public static bool IsMissing(string name, YamlMappingNode job)
     {
         var inputs = ValueOf(job, "with") as YamlMappingNode ?? [];
@@ -24,7 +26,10 @@ internal static class ProductionGate
         return isProduction && !$"{ValueOf(job, "if")}".Contains(Variable, StringComparison.Ordinal);
     }
 
-    /// <summary>A job's own condition is left alone, because only the team knows how the two combine.</summary>
+    /// <summary>
+    /// Returns true if the condition can be added automatically. A job that already has a condition is left unchanged, because only the
+    /// team knows how to combine the two.
+    /// </summary>
     public static bool Fits(YamlMappingNode job) => ValueOf(job, "if") is null && job.Style != MappingStyle.Flow;
 
     public static string AddTo(string text, YamlMappingNode job)
@@ -36,8 +41,8 @@ internal static class ProductionGate
     }
 
     public static string Warning(string file, string job) =>
-        $"the variable {Variable} does not hold back the job {job} of {file}. "
-        + $"To get that, make this a part of the job's condition: if: {Condition}";
+        $"the variable {Variable} has no effect on the job {job} of {file}. "
+        + $"To let the variable require a manual start, add this to the job's condition: if: {Condition}";
 
     private static bool IsWordForProduction(string word) => word.ToLowerInvariant() is "prod" or "production" or "prd";
 

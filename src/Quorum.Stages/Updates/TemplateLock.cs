@@ -5,8 +5,8 @@ using Quorum.Foundation;
 namespace Quorum.Updates;
 
 /// <summary>
-/// What one version of Quorum writes into a repository. The packages carry their lock, and a repository keeps the lock
-/// that its files came from. With both, <see cref="Update"/> can tell the team's edits from Quorum's.
+/// The files that one version of Quorum writes into a repository. The packages contain the lock of their version, and a repository keeps
+/// the lock that its files came from. <see cref="Update"/> compares the two to distinguish the team's edits from Quorum's.
 /// </summary>
 /// <param name="Repository">Where the reusable workflows are on GitHub, as owner/name.</param>
 /// <param name="Commit">The commit of these workflows.</param>
@@ -16,13 +16,15 @@ internal sealed partial record TemplateLock(string Repository, string Commit, Di
 {
     public const string InRepository = ".nuke/template.lock.json";
 
-    /// <summary>These placeholders are in the workflows where Quorum was not packed from a clone of GitHub.</summary>
+    /// <summary>The placeholders that remain in the workflows if Quorum was not packed from a GitHub clone.</summary>
     public const string NoRepository = "OWNER/REPOSITORY", NoCommit = "COMMIT";
 
-    /// <summary>The release that wrote the first lock files. They say 1.0.0, as its packages did.</summary>
+    /// <summary>The first release that wrote lock files. Its lock files and packages are labelled 1.0.0.</summary>
     private static readonly Version FirstWithALock = new(1, 1, 0);
 
-    /// <summary>A workflow's place and its calls differ from team to team, so it is not copied as other files are.</summary>
+    /// <summary>
+    /// Returns true for a workflow file. Workflows are not copied like other files, because their location and calls vary by team.
+    /// </summary>
     public static bool IsWorkflow(string path) => path.StartsWith(".github/workflows/", StringComparison.Ordinal);
 
     /// <summary>Returns the release that the files come from.</summary>

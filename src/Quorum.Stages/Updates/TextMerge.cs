@@ -2,16 +2,16 @@ using Quorum.Foundation;
 
 namespace Quorum.Updates;
 
-/// <summary>Brings Quorum's changes of a file together with a team's edits of it.</summary>
+/// <summary>Merges Quorum's changes to a file with the team's edits.</summary>
 internal static class TextMerge
 {
-    /// <summary>A result that needs a person is written beside the team's file, with this at the end of its name.</summary>
+    /// <summary>The file name suffix of a merge result that needs manual review. The result is written next to the team's file.</summary>
     public const string Suffix = ".merge";
 
     public static string ConflictWarning(string path)
     {
         var merged = path + Suffix;
-        return $"{path} is as you left it, because Quorum changed the same lines. "
+        return $"{path} was not updated, because you and Quorum changed the same lines. "
             + $"Resolve the marked lines in {merged}, copy the result into {path}, and delete {merged}.";
     }
 
@@ -24,7 +24,7 @@ internal static class TextMerge
             File.WriteAllText(Path.Combine(folder, "before"), last);
             File.WriteAllText(Path.Combine(folder, "yours"), teams);
 
-            // Git's own files are lists, so they can take the lines of both sides. The team's come last, and so win.
+            // Files such as .gitignore are lists, so keep the lines of both sides. The team's lines come last and take precedence.
             string[] both = path.StartsWith(".git", StringComparison.Ordinal) ? ["--union"] : [];
             var conflicts = Git.Run(folder, ["merge-file", .. both, "quorum", "before", "yours"]);
 

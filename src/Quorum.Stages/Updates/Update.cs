@@ -5,9 +5,9 @@ using Quorum.Foundation;
 namespace Quorum.Updates;
 
 /// <summary>
-/// Brings the files that the template wrote to the packages' version, and keeps what the team has edited.
+/// Updates the files created from the template to the version of the Quorum packages, and preserves the team's edits.
 /// </summary>
-/// <param name="packaged">The folder with the packages' lock files. Null means the one beside the build.</param>
+/// <param name="packaged">The folder with the packages' lock files, or null for the template folder next to the build.</param>
 internal sealed partial class Update(string root, string? packaged = null)
 {
     /// <summary>A repository without a lock file comes from this release.</summary>
@@ -17,10 +17,10 @@ internal sealed partial class Update(string root, string? packaged = null)
 
     private string PackagesLock => Path.Combine(_packaged, "template.lock.json");
 
-    /// <summary>The first repositories have no lock file. Their files came from this one.</summary>
+    /// <summary>The lock to assume for the earliest repositories, which have no lock file of their own.</summary>
     private string FirstLock => Path.Combine(_packaged, "first.lock.json");
 
-    /// <summary>The first lock files have no workflows. This one has them as those releases wrote them.</summary>
+    /// <summary>The workflows as early releases wrote them, because the lock files of those releases do not include workflows.</summary>
     private string FirstWorkflows => Path.Combine(_packaged, "first-workflows.lock.json");
 
     private string OwnLock => At(TemplateLock.InRepository);
@@ -40,7 +40,7 @@ internal sealed partial class Update(string root, string? packaged = null)
         }
         else if (new CallerWorkflows(root).AreMisplaced)
         {
-            errors.WriteLine($"Warning: GitHub does not run the workflows of a subfolder. Run {update} to move them.");
+            errors.WriteLine($"Warning: GitHub does not run workflows in a subfolder. To move them, run {update}");
         }
     }
 
@@ -49,7 +49,7 @@ internal sealed partial class Update(string root, string? packaged = null)
         if (!File.Exists(PackagesLock))
         {
             throw new StageException(
-                "This build runs on Quorum's sources, not on its packages.", "git pull updates a clone");
+                "This build runs on Quorum's sources, not on its packages.", "to update a clone of Quorum, run git pull");
         }
 
         var next = TemplateLock.Read(PackagesLock);
@@ -62,7 +62,7 @@ internal sealed partial class Update(string root, string? packaged = null)
         };
         List<FileEdit> edits = [.. TemplateEdits(last, next), .. workflows.Edits(next)];
 
-        // The lock file is written last, so that a run that ends early can be repeated.
+        // The lock file is written last, so that an interrupted run can be repeated.
         if (IsBehind) edits.Add(new(File.Exists(OwnLock) ? "updated" : "added", OwnLock, Read(PackagesLock)));
         if (!dryRun) edits.ForEach(edit => edit.Apply());
 
@@ -79,8 +79,8 @@ internal sealed partial class Update(string root, string? packaged = null)
 
     private static StageOutcome WithSteps(StageOutcome outcome, List<string> steps)
     {
-        foreach (var step in steps) outcome = outcome.Advising($"once, {step}");
-        return outcome.Advising($"to read these steps again, and what is new: {Advice.Docs("changelog")}");
+        foreach (var step in steps) outcome = outcome.Advising($"one-time step: {step}");
+        return outcome.Advising($"to read these steps again and see what is new: {Advice.Docs("changelog")}");
     }
 
     private IEnumerable<FileEdit> TemplateEdits(TemplateLock last, TemplateLock next) =>
@@ -103,7 +103,7 @@ internal sealed partial class Update(string root, string? packaged = null)
         if (dryRun) return StageOutcome.Planned(nameof(Update), $"would have {summary}");
 
         return StageOutcome.Changed(nameof(Update), summary)
-            .Advising($"git diff shows each change; then {Advice.Plan}");
+            .Advising($"review the changes with git diff; then run {Advice.Plan}");
     }
 
     /// <param name="last">The text that the team's file came from, or null if the file is new in this version.</param>
@@ -114,7 +114,7 @@ internal sealed partial class Update(string root, string? packaged = null)
         // A file that the team has deleted stays deleted.
         if (!File.Exists(file)) return last is null ? Written("added", file, next) : null;
 
-        // The version is always the team's choice, and must not count as an edit.
+        // The team always sets QuorumVersion itself, so a different version must not count as an edit.
         var teams = Read(file);
         var version = VersionElement().Match(teams);
         if (version.Success)

@@ -3,7 +3,7 @@ using Quorum.Running;
 
 namespace Quorum.Updates;
 
-/// <summary>Brings the repository's files to a changed <c>QuorumVersion</c>.</summary>
+/// <summary>Updates the repository's files after <c>QuorumVersion</c> has changed.</summary>
 internal sealed record UpdateCommand(string Root) : Command
 {
     public override Effect Effect => Effect.ChangesThisMachine;

@@ -12,15 +12,15 @@ using Failed = Quorum.Smoke.Failed;
 namespace Quorum.Verification;
 
 /// <summary>
-/// Checks the second repository's bucket. S3 shows a bucket's policy only to its own account, so the policies are checked by
-/// their effect: here, and by the nodes' verification of the repository.
+/// Checks the bucket of the backup repository. Only the bucket's own account can read its policy, so the policies are tested indirectly: by
+/// the request here, and when the nodes verify the repository.
 /// </summary>
 internal static class BackupCheck
 {
     public const string BucketPolicyFile = "backup/bucket-policy.json", KeyPolicyFile = "backup/key-policy.json";
 
-    /// <summary>Writes the statements that the bucket and its key need.</summary>
-    /// <returns>A line for each file.</returns>
+    /// <summary>Writes the policy statements that the backup bucket and its KMS key need.</summary>
+    /// <returns>A message for each file that was written.</returns>
     public static IEnumerable<string> WritePolicies(InfraConfig config, ArtifactStore artifacts)
     {
         if (BackupRights.Of(config) is not { } rights) return [];
@@ -37,12 +37,14 @@ internal static class BackupCheck
         return lines;
     }
 
-    /// <summary>The nodes may delete objects. Only the bucket's old versions keep that from being final.</summary>
+    /// <summary>
+    /// Checks that the bucket has versioning. The nodes may delete objects, so only old versions make a deletion recoverable.
+    /// </summary>
     public static async Task<Reading<string>> ReadAsync(
         AwsClients aws, QuorumSettings settings, InfraOutputs infra, CancellationToken cancellation)
     {
         if (infra.SnapshotPlan.Bucket is not { } bucket) return new Skipped("no backupBucket is set, so the snapshots stay in this region");
-        if (settings.Cloud == CloudKind.Local) return new Skipped("a folder plays the bucket on the embedded AWS");
+        if (settings.Cloud == CloudKind.Local) return new Skipped("the embedded AWS uses a folder instead of a bucket");
 
         using var s3 = aws.S3In(bucket.Region);
         return await JudgeAsync(new(s3, bucket.Name), bucket.Name, cancellation);
@@ -50,8 +52,8 @@ internal static class BackupCheck
 
     public static Task<Reading<string>> JudgeAsync(ForeignBucket bucket, string name, CancellationToken cancellation) =>
         AwsFailures.OrElse<Reading<string>>(
-            unread => new Failed($"it is not known whether {name} keeps deleted files: {unread.Message}"),
+            unread => new Failed($"the versioning of bucket {name} could not be read: {unread.Message}"),
             async () => await bucket.KeepsVersionsAsync(cancellation)
                 ? $"{name} keeps the versions of deleted files"
-                : new Failed($"versioning is off in {name}, so the nodes can delete their backups for good"));
+                : new Failed($"versioning is off in bucket {name}, so the nodes can permanently delete their backups"));
 }

@@ -31,9 +31,9 @@ public static class Preflight
         made.Require("Nothing was changed yet", names.Intersect(BeforeTheFirstChange).Any() ? null : OrSkip);
         (string What, IEnumerable<string> Names)[] parts =
         [
-            ("hold", made.Names(Verdict.Pass)),
+            ("passed", made.Names(Verdict.Pass)),
             ("not checked", made.Names(Verdict.Skip)),
-            ("left out by name", names.Where(skipped.Contains)),
+            ("skipped on request", names.Where(skipped.Contains)),
         ];
         var told = parts.Where(part => part.Names.Any()).Select(part => $"{part.What}: {string.Join(", ", part.Names)}");
         return new("Conditions", string.Join("; ", told));

@@ -28,5 +28,5 @@ public static class SkippableRules
     public static IEnumerable<InputProblem> Problems(QuorumSettings settings) => settings.SkipRules
         .Except(Names)
         .Order(StringComparer.Ordinal)
-        .Select(name => new InputProblem("SkipRules", name, $"no rule that can be switched off; there are: {string.Join(", ", Names)}"));
+        .Select(name => new InputProblem("SkipRules", name, $"not a rule that can be skipped; choose from: {string.Join(", ", Names)}"));
 }

@@ -50,8 +50,8 @@ public sealed class UpgradeCheck(StageContext context)
         catch (ElasticsearchException away)
         {
             throw new StageException(
-                $"Whether the data survives the upgrade to {Wanted} cannot be read: {away.Message}",
-                $"{Advice.Status} shows the cluster; run again when it answers",
+                $"Quorum could not check whether the data is compatible with Elasticsearch {Wanted}: {away.Message}",
+                $"check the cluster with {Advice.Status}; repeat your command when the cluster responds",
                 away);
         }
     }

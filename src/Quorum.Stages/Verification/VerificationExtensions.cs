@@ -5,16 +5,16 @@ using Quorum.Settings;
 
 namespace Quorum.Verification;
 
-/// <summary>Gives a run the checks of the account and of the version.</summary>
+/// <summary>Provides the account check and the Elasticsearch version check to a run.</summary>
 internal static class VerificationExtensions
 {
     extension(StageContext context)
     {
         public UpgradeCheck Versions => context.Part(() => new UpgradeCheck(context));
 
-        /// <summary>Checks whose account the credentials belong to, once in a run.</summary>
+        /// <summary>Checks which account the credentials belong to. The result is cached for the run.</summary>
         /// <returns>A fact for the stage's outcome.</returns>
-        /// <exception cref="StageException">It is not the account that the settings name.</exception>
+        /// <exception cref="StageException">The credentials do not belong to the account that the settings specify.</exception>
         public async Task<KeyValuePair<string, string>> CheckAccountAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
         {
             var account = context.Part(() => new CheckedAccount());

@@ -20,59 +20,61 @@ public static class VerifyChecks
     public static IReadOnlyList<VerifyCheck> All =>
     [
         new("account", Account,
-            "Use credentials of the account in DeployAccount, or correct DeployAccount. At a desk AWS_PROFILE chooses them, and aws sts "
-                + "get-caller-identity shows whose they are; a GitHub job has those of the role in its environment's variables",
+            "Use credentials of the account in DeployAccount, or correct DeployAccount. On a workstation, AWS_PROFILE selects the "
+                + "credentials, and `aws sts get-caller-identity` shows their account. A GitHub job uses the role that is set in the "
+                + "variables of its GitHub environment",
             facts => facts.Caller.Judge(account => account == facts.AccountId
-                ? Pass($"the credentials are of {account}")
-                : Fail($"the credentials are of {account}, DeployAccount is {facts.AccountId}"))),
+                ? Pass($"the credentials belong to account {account}")
+                : Fail($"the credentials belong to account {account}, but DeployAccount is {facts.AccountId}"))),
         new("not-root", Account,
-            "In the AWS console, make a user of IAM Identity Center or IAM with the policy AdministratorAccess, and log in as that user",
+            "In the AWS console, create an IAM Identity Center or IAM user with the policy AdministratorAccess, and log in as that user",
             facts => facts.CallerArn switch
             {
-                null => Skip("it is not known whose the credentials are"),
+                null => Skip("the caller's identity is unknown"),
                 var arn when arn.EndsWith(":root", StringComparison.Ordinal) =>
-                    Fail("the credentials are those of the account's root user, which cannot assume the roles that a deployment uses"),
+                    Fail("the credentials belong to the account's root user, which cannot assume the roles that a deployment uses"),
                 var arn => Pass($"the caller is {arn}"),
             }),
         new("execution-role", Role,
-            $"{Advice.ProvisionInfra} sets the role's trust policy; whoever runs Verify needs sts:AssumeRole on it",
+            $"To set the role's trust policy, run {Advice.ProvisionInfra}; whoever runs Verify needs sts:AssumeRole on the role",
             facts => facts.RoleSession.Judge(arn => Pass($"assumed as {arn}"))),
         new("image", Role,
-            $"{Advice.To("BuildImage PushToEcr")}; for another processor set ImagePlatform (both in one: linux/amd64+linux/arm64)",
+            $"Run {Advice.To("BuildImage PushToEcr")}; for another architecture, set ImagePlatform (linux/amd64+linux/arm64 builds both)",
             facts => facts.Image.Judge(image => facts.Platform.Split('+').All(image.Platforms.Contains)
                 ? Pass($"{image.Reference} exists for {facts.Platform}")
-                : Fail($"{image.Reference} is for {string.Join(", ", image.Platforms)}, the slots run {facts.Platform}"))),
+                : Fail($"{image.Reference} is for {string.Join(", ", image.Platforms)}, but the slots run {facts.Platform}"))),
         new("secrets", Role,
-            $"{Advice.ProvisionInfra} creates missing ones; for a denied one: the execution role's policy "
-                + "names the parameters it may read",
+            $"To create missing parameters, run {Advice.ProvisionInfra}; if access is denied, check that the execution role's policy "
+                + "lists the parameter",
             facts => facts.Secrets.Judge(secrets => Of(
                 [.. secrets.Where(secret => !secret.Readable).Select(secret => $"{secret.Parameter} ({secret.Names}) does not exist")],
                 $"{secrets.Count} parameters"))),
         new("kms-key", Role,
-            $"The key must be enabled and its policy must let the execution role decrypt: infra option kmsKey, {Advice.ProvisionInfra}",
+            "The key must be enabled and its policy must let the execution role decrypt. "
+                + $"Check \"kmsKey\" in InfraOptions, then run {Advice.ProvisionInfra}",
             facts => facts.KmsKeyArn is not { } key
-                ? Skip("parameters are under the key that AWS manages")
+                ? Skip("the parameters are encrypted with the AWS managed key")
                 : facts.Secrets.Judge(secrets => secrets.Any(secret => secret is { Secure: true, Readable: true })
-                    ? Pass($"a SecureString was decrypted under {key}")
-                    : Skip("no SecureString is named yet"))),
+                    ? Pass($"a SecureString was decrypted with {key}")
+                    : Skip("no task definition refers to a SecureString yet"))),
         new("log-stream", Role,
-            $"{Advice.ProvisionInfra} creates the log group again; a task that cannot create its stream does not start",
+            $"A task that cannot create its log stream does not start. To recreate the log group, run {Advice.ProvisionInfra}",
             facts => facts.LogStream.Judge(stream => Pass($"wrote to {stream}"))),
         new("slots-registered", Slots,
-            "Read journalctl -u quorum-slot and /var/log/ecs/ecs-agent.log on the slot's instance (Session Manager), or terminate it: "
-                + $"its group starts another. {Advice.ProvisionInfra} deregisters instances that are dead",
+            "Read journalctl -u quorum-slot and /var/log/ecs/ecs-agent.log on the slot's instance (Session Manager), or terminate the "
+                + $"instance so that Auto Scaling replaces it. To deregister dead instances, run {Advice.ProvisionInfra}",
             facts => facts.ContainerInstances.Judge(instances => Of(
                 [
                     .. facts.Slots.Select(slot => slot.Name).Except(instances.Select(instance => instance.Slot))
                         .Select(slot => $"no container instance has the attribute quorum.slot = {slot}"),
                     .. instances.CountBy(instance => instance.Slot).Where(slot => slot.Value > 1)
-                        .Select(slot => $"{slot.Value} container instances say that they are {slot.Key}"),
+                        .Select(slot => $"{slot.Value} container instances are registered as slot {slot.Key}"),
                     .. instances.Where(instance => instance.Status != "ACTIVE").Select(instance => $"{instance.Slot} is {instance.Status}"),
                 ],
                 $"{facts.Slots.Count} of {facts.Slots.Count}, all ACTIVE"))),
         new("agents-connected", Slots,
-            $"If the instance is dead, {Advice.ProvisionInfra} deregisters it. If it runs, run systemctl restart ecs on it (Session "
-                + "Manager), then check its route to AWS (NAT, endpoints)",
+            $"If the instance is dead, deregister it with {Advice.ProvisionInfra}; if it is running, run `systemctl restart ecs` on it "
+                + "(Session Manager), then check its route to AWS (NAT, endpoints)",
             facts => facts.ContainerInstances.Judge(instances => Of(
                 [
                     .. instances.Where(instance => !instance.AgentConnected)
@@ -80,24 +82,24 @@ public static class VerifyChecks
                 ],
                 "all connected"))),
         new("agents-recent", Slots,
-            "A newer ECS-optimised image brings a newer agent; replace the slots' instances one by one while the cluster is green",
+            "A newer ECS-optimised AMI includes a newer agent; replace the slots' instances one by one while the cluster is green",
             facts => facts.ContainerInstances.Judge(Agents)),
         new("capacity", Slots,
-            "Something else runs on the instance, or the task grew: stop what does not belong there, or choose a larger SlotInstanceType",
+            "Another task is using the instance, or the slot's task has grown. Stop the other task, or choose a larger SlotInstanceType",
             facts => facts.ContainerInstances.Judge(instances => facts.Slots.All(slot => slot.NeedsMemory == 0)
-                ? Skip("no slot has a revision yet, so its needs are unknown")
+                ? Skip("no slot has a task definition yet, so the required CPU and memory are unknown")
                 : Of(
                     [
                         .. from slot in facts.Slots
                            from instance in instances
                            where instance.Slot == slot.Name
                            where instance.FreeMemory < slot.NeedsMemory || instance.FreeCpu < slot.NeedsCpu
-                           select $"{slot.Name} has {instance.FreeCpu} CPU units and {instance.FreeMemory} MiB free, its task needs "
-                               + $"{slot.NeedsCpu} and {slot.NeedsMemory}",
+                           select $"{slot.Name} has {instance.FreeCpu} CPU units and {instance.FreeMemory} MiB free, but its task needs "
+                               + $"{slot.NeedsCpu} CPU units and {slot.NeedsMemory} MiB",
                     ],
                     "each slot has room for its task"))),
         new("instance-profiles", Slots,
-            $"{Advice.ProvisionInfra}, then replace the instance",
+            $"Run {Advice.ProvisionInfra}, then replace the instance",
             facts => facts.Machines.Judge(machines => Of(
                 [
                     .. Missing(facts, machines).Select(slot => $"{slot.Name} has no running instance"),
@@ -106,7 +108,7 @@ public static class VerifyChecks
                     .. from machine in machines
                        from slot in facts.Slots
                        where slot.Name == machine.Slot && slot.Zone != machine.Zone
-                       select $"{machine.Slot} runs in {machine.Zone}, its slot is in {slot.Zone}",
+                       select $"{machine.Slot} runs in {machine.Zone}, but should be in {slot.Zone}",
                 ],
                 $"{machines.Count} instances with {string.Join(", ", machines.Select(machine => machine.Profile).Distinct())}"))),
         new("data-volumes", Slots,
@@ -116,45 +118,46 @@ public static class VerifyChecks
                 [.. facts.Slots.SelectMany(slot => WrongVolumes(slot, [.. volumes.Where(volume => volume.Slot == slot.Name)]))],
                 $"{volumes.Count} volumes, encrypted, each in its slot's zone"))),
         new("subnets-routable", Network,
-            $"{Advice.ProvisionInfra} creates the route and its NAT gateway again; without them the agent reaches neither ECS nor ECR",
+            $"The agent needs a route and a NAT gateway to reach ECS and ECR. To recreate them, run {Advice.ProvisionInfra}",
             facts => facts.Routes.Judge(routes => Of(
                 [
                     .. routes.Where(route => route.Target.Length == 0).Select(route => $"{route.SubnetId} has no route for 0.0.0.0/0"),
                     .. routes.Where(route => route.Target.Length > 0 && route.State != "active")
-                        .Select(route => $"{route.SubnetId} goes out by {route.Target}, which is a {route.State}"),
+                        .Select(route => $"the default route of {route.SubnetId} through {route.Target} is in state {route.State}"),
                 ],
-                $"{routes.Count} subnets go out by {string.Join(", ", routes.Select(route => route.Target).Distinct())}"))),
+                $"{routes.Count} subnets route through {string.Join(", ", routes.Select(route => route.Target).Distinct())}"))),
         new("firewall", Network,
-            "Close each rule as it says. Give an application the security group clients, or name its network in clientCidrs",
+            "Remove each listed rule as described. To give an application access, attach the security group \"clients\" to it, "
+                + "or add its network to \"clientCidrs\" in InfraOptions",
             facts => facts.ForeignRules.Judge(rules => Of(
                 [.. rules.Dangers],
                 rules.Harmless == 0
-                    ? "the security groups let in only what the stack declares"
+                    ? "the security groups allow only the inbound traffic that the stack declares"
                     : $"others have added {Words.Count(rules.Harmless, "rule")}, none for the internet or the transport port"))),
         new("bastion", Network,
-            "ClusterAccess = ssm and Connect need it: its Auto Scaling group replaces an instance that ended; terminate one that hangs",
+            "Terminate the bastion if it hangs, and Auto Scaling will replace it. Connect and ClusterAccess = ssm need the bastion",
             facts => facts.Bastion.Judge(bastion => (bastion.PingStatus, bastion.Needed) switch
             {
                 ("Online", _) => Pass($"{bastion.InstanceId} is Online"),
-                (_, true) => Fail($"{bastion.InstanceId} is {bastion.PingStatus} to Systems Manager"),
-                _ => Skip($"{bastion.InstanceId} is {bastion.PingStatus}; ClusterAccess = direct does without it"),
+                (_, true) => Fail($"{bastion.InstanceId} is {bastion.PingStatus} in Systems Manager"),
+                _ => Skip($"{bastion.InstanceId} is {bastion.PingStatus}; ClusterAccess = direct needs no bastion"),
             })),
         new("service-linked-role", Account,
             "aws iam create-service-linked-role --aws-service-name ecs.amazonaws.com",
             facts => facts.Slots.Count(slot => slot.NeedsMemory > 0) is > 0 and var running
-                ? Pass($"ECS runs {running} services with it")
-                : Skip("nothing runs yet; ECS creates it with the first service, and the deploy role may do that")),
+                ? Pass($"ECS runs {running} services with this role")
+                : Skip("no service runs yet; ECS creates this role with the first service, which the deploy role permits")),
         new("quotas", Account,
             "Request an increase in Service Quotas (EC2, Running On-Demand Standard instances, in vCPU)",
             facts => facts.Machines.Value is { } machines
                 ? Quota(facts, [.. Missing(facts, machines)])
-                : Skip("which instances run could not be read")),
+                : Skip("the running instances could not be listed")),
         new("version-step", Cluster,
-            $"Choose a version that the running one can be upgraded to ({Advice.Docs("upgrading")})",
+            $"Choose a version that the running version can be upgraded to ({Advice.Docs("upgrading")})",
             facts => facts.Upgrade.Judge(Pass)),
         new("snapshot-repository", Cluster,
-            "POST /_snapshot/<repository>/_verify names the node that cannot reach it; on AWS the task role reads and writes the bucket "
-                + $"({Advice.Docs("security")})",
+            "To find the node that cannot reach the repository, send POST /_snapshot/<repository>/_verify; on AWS, the task role needs "
+                + $"read and write access to the bucket ({Advice.Docs("security")})",
             facts => facts.Repositories.Judge(repositories => repositories.Count == 0
                 ? Skip("no snapshot repository is registered")
                 : Pass($"every node reads and writes {string.Join(", ", repositories)}"))),
@@ -174,13 +177,13 @@ public static class VerifyChecks
         var known = instances.Select(instance => Version.TryParse(instance.AgentVersion, out var version) ? version : null).ToList();
         var unknown = known.IndexOf(null);
         if (known.Count == 0 || unknown >= 0)
-            return Skip($"{(unknown < 0 ? "no slot" : instances[unknown].Slot)} reports no agent version");
+            return Skip(unknown < 0 ? "no slot reports an agent version" : $"{instances[unknown].Slot} reports no agent version");
         return Of(
             [
                 .. instances.Where((_, i) => known[i] < LeastAgent)
-                    .Select(instance => $"{instance.Slot} has agent {instance.AgentVersion}, at least {LeastAgent} is expected"),
+                    .Select(instance => $"{instance.Slot} has agent {instance.AgentVersion}, but needs at least {LeastAgent}"),
             ],
-            $"the oldest is {known.Min()}");
+            $"the oldest agent is version {known.Min()}");
     }
 
     private static IEnumerable<string> WrongVolumes(VerifiedSlot slot, List<VolumeFact> own)
@@ -188,7 +191,7 @@ public static class VerifyChecks
         if (own.Count != 1) yield return $"{slot.Name} has {own.Count} data volumes, expected 1";
         foreach (var volume in own)
         {
-            if (volume.Zone != slot.Zone) yield return $"{volume.VolumeId} is in {volume.Zone}, its slot {slot.Name} in {slot.Zone}";
+            if (volume.Zone != slot.Zone) yield return $"{volume.VolumeId} is in {volume.Zone}, but its slot {slot.Name} is in {slot.Zone}";
             if (!volume.Encrypted) yield return $"{volume.VolumeId} of {slot.Name} is not encrypted";
             if (volume.State is not ("in-use" or "available")) yield return $"{volume.VolumeId} of {slot.Name} is {volume.State}";
         }
@@ -197,11 +200,11 @@ public static class VerifyChecks
     // The quota itself is not read, because the deploy role has no rights in Service Quotas.
     private static Finding Quota(VerifyFacts facts, List<VerifiedSlot> missing)
     {
-        if (missing.Count == 0) return Pass($"all {facts.Slots.Count} slots' instances run, so the next deployment needs no more");
+        if (missing.Count == 0) return Pass($"all {facts.Slots.Count} slots have an instance, so the next deployment needs no more vCPUs");
         var cpus = missing.Sum(slot => InstanceTypes.Find(slot.InstanceType)?.VirtualCpus ?? 0);
         return Skip(
             $"{string.Join(", ", missing.Select(slot => slot.Name))} {(missing.Count == 1 ? "has" : "have")} no running instance; {cpus} "
-                + "vCPU more are needed, to see the quota: aws service-quotas get-service-quota --service-code ec2 --quota-code "
+                + "more vCPUs are needed. To see the quota, run aws service-quotas get-service-quota --service-code ec2 --quota-code "
                 + StandardInstances);
     }
 }

@@ -13,19 +13,19 @@ using Quorum.Smoke;
 namespace Quorum.Verification;
 
 /// <summary>
-/// Checks what a deployment needs, with the rights of the task execution role. It tries the log and the snapshot
-/// repositories, which changes nothing of the cluster. So it may run beside a roll.
+/// Checks the prerequisites of a deployment, with the permissions of the task execution role. Its test writes to the log and the snapshot
+/// repositories do not change the cluster, so it can run during a roll.
 /// </summary>
 internal sealed record VerifyCommand : Command
 {
     public override Effect Effect => Effect.Reads;
 
     /// <exception cref="StageException">
-    /// A condition does not hold. The evidence is the <see cref="VerifyResult"/>.
+    /// A check failed. The exception's evidence is the <see cref="VerifyResult"/>.
     /// </exception>
     public override Task<StageOutcome> RunAsync(CommandRun run) => VerifyAsync(run, writes: true);
 
-    /// <summary>Writes neither to the log nor to a repository, and leaves those checks out.</summary>
+    /// <summary>Runs all checks except those that write to the log or to a snapshot repository.</summary>
     public override Task<StageOutcome> PreviewAsync(CommandRun run) => VerifyAsync(run, writes: false);
 
     private async Task<StageOutcome> VerifyAsync(CommandRun run, bool writes)
@@ -70,14 +70,14 @@ internal sealed record VerifyCommand : Command
 
     private StageOutcome Judge(VerifyResult result)
     {
-        result.Require($"{result.Names(Verdict.Fail).Count()} of {result.Checks.Count} conditions do not hold");
+        result.Require($"{result.Names(Verdict.Fail).Count()} of {result.Checks.Count} conditions are not met");
 
         var passed = result.Names(Verdict.Pass).Count();
         if (passed == 0)
-            throw new StageException("Verify could check nothing.", $"{Advice.ProvisionInfra}, then Verify");
+            throw new StageException("Verify could not run any check.", $"run {Advice.ProvisionInfra}, then run Verify again");
 
         var skipped = result.Names(Verdict.Skip).Count();
-        var summary = skipped == 0 ? $"{passed} conditions hold" : $"{passed} conditions hold, {skipped} not checked";
+        var summary = skipped == 0 ? $"{passed} conditions are met" : $"{passed} conditions are met, {skipped} not checked";
         var facts = result.Checks.Select(check => (check.Name, $"{check.Mark} {check.Evidence}"));
         return StageOutcome.Unchanged(Name, summary, [.. facts]);
     }

@@ -7,7 +7,7 @@ namespace Quorum.Verification;
 /// <summary>Everything that the checks need, read once. What a reader leaves out was not asked.</summary>
 public sealed record VerifyFacts
 {
-    private static readonly Skipped NotAsked = new("was not asked");
+    private static readonly Skipped NotAsked = new("was not checked");
 
     public IReadOnlyList<VerifiedSlot> Slots { get; init; } = [];
 

@@ -103,7 +103,7 @@ internal sealed class VerifyReader(AwsClients aws, QuorumSettings settings, Infr
             Secrets = needed is null ? facts.Secrets : Reading.List([.. needed]),
             Bastion = settings.Access == "ssm"
                 ? await TryAsync(() => BastionAsync(cancellation))
-                : new Skipped("ClusterAccess = direct does without it"),
+                : new Skipped("ClusterAccess = direct needs no bastion"),
         };
     }
 
@@ -134,10 +134,10 @@ internal sealed class VerifyReader(AwsClients aws, QuorumSettings settings, Infr
                     : new Skipped($"no image is known yet: {Advice.To("BuildImage PushToEcr")}"),
                 Secrets = secrets.Any()
                     ? await TryAsync(() => role.SecretsAsync([.. secrets], cancellation))
-                    : new Skipped("no slot has a revision yet, so no secret is named"),
+                    : new Skipped("no slot has a task definition yet, so there are no secrets to check"),
                 LogStream = write
                     ? await TryAsync(() => role.LogStreamAsync(infra.LogGroup, clock.Now, cancellation))
-                    : new Skipped("a dry run writes no line"),
+                    : new Skipped("a dry run does not write to the log"),
             };
         }
     }
@@ -149,8 +149,8 @@ internal sealed class VerifyReader(AwsClients aws, QuorumSettings settings, Infr
             return await AlarmAudience.ReadAsync(aws, config, AlarmTopic.Arn(config), cancellation);
 
         return config.AlarmTopicArn.Length > 0
-            ? new Skipped("alarms go to a topic of your own; the target TestAlarm tries it")
-            : new Skipped("alarms notify nobody; set alarmEmails in InfraOptions");
+            ? new Skipped("alarms go to your own SNS topic; test it with the TestAlarm target")
+            : new Skipped("alarms notify nobody; set \"alarmEmails\" in InfraOptions");
     }
 
     private Reading<string> Upgrade(IReadOnlyList<string> running)
@@ -158,7 +158,7 @@ internal sealed class VerifyReader(AwsClients aws, QuorumSettings settings, Infr
         try
         {
             settings.KnownVersions.Require(running, settings.ElasticsearchVersion, settings.AllowVersions);
-            return $"{(running.Count == 0 ? "none runs" : string.Join(" and ", running))} → {settings.ElasticsearchVersion}";
+            return $"{(running.Count == 0 ? "no running version" : string.Join(" and ", running))} → {settings.ElasticsearchVersion}";
         }
         catch (StageException refused)
         {
@@ -235,11 +235,11 @@ internal sealed class VerifyReader(AwsClients aws, QuorumSettings settings, Infr
     {
         var needed = settings.Access == "ssm";
         var ways = await new BastionLookup(aws.Ec2, aws.Ssm, infra.ClusterName, clock).ReadAsync(cancellation);
-        if (!needed && ways.All(way => way.Slot.Length > 0)) return new Skipped("no bastion runs; ClusterAccess = direct does without it");
+        if (!needed && ways.All(way => way.Slot.Length > 0)) return new Skipped("no bastion runs, and ClusterAccess = direct needs none");
         return (ways.FirstOrDefault(way => way.IsOnline) ?? ways.FirstOrDefault()) is not { } best
             ? new Failed("ClusterAccess = ssm, but neither a bastion nor a slot runs")
             : new BastionFact(
-                best.Slot.Length == 0 ? best.InstanceId : $"{best.InstanceId} of {best.Slot}, in the bastion's place,", best.PingStatus,
+                best.Slot.Length == 0 ? best.InstanceId : $"{best.InstanceId} of {best.Slot} (acting as the bastion)", best.PingStatus,
                 needed);
     }
 
@@ -255,7 +255,7 @@ internal sealed class VerifyReader(AwsClients aws, QuorumSettings settings, Infr
         catch (ElasticsearchException e)
         {
             return e.Type == ElasticsearchException.TypeUnreachable
-                ? new Skipped($"the cluster does not answer: {e.Message}")
+                ? new Skipped($"the cluster does not respond: {e.Message}")
                 : new Failed(e.Message);
         }
     }

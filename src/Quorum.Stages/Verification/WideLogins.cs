@@ -5,8 +5,8 @@ using Quorum.Secrets;
 namespace Quorum.Verification;
 
 /// <summary>
-/// Names the applications that still have the wide rights of an earlier release. This is a warning and not a check, so
-/// they stop no deployment.
+/// Lists the applications that still have the wide permissions granted by an earlier release. This is only a warning, and never stops a
+/// deployment.
 /// </summary>
 internal static class WideLogins
 {
@@ -21,7 +21,7 @@ internal static class WideLogins
         }
         catch (ElasticsearchException unread)
         {
-            var warning = $"the rights of the applications were not checked: {unread.Message}";
+            var warning = $"the permissions of the applications were not checked: {unread.Message}";
             return outcome.Warn(warning);
         }
 
@@ -30,14 +30,14 @@ internal static class WideLogins
     }
 
     private static string WhatItMay(string name) =>
-        $"{name} has the wide rights of an earlier release. By a rollover, clone, split or shrink it can take "
-        + "an index name of another application, and then read or block what that one writes";
+        $"{name} has the wide permissions of an earlier release. With a rollover, clone, split or shrink, it can take "
+        + "another application's index name, and then read or block that application's writes";
 
     private static Remedy WayToNarrow(Account account)
     {
-        var condition = $"if {account.Name} needs none of those";
+        var condition = $"if {account.Name} does not need rollover, clone, split or shrink";
         if (account.Declared)
-            return $"{condition}: add \"rights: narrow\" to it in cluster/users.yml, then {Advice.Deploy}";
+            return $"{condition}: add \"rights: narrow\" to its entry in cluster/users.yml, then run {Advice.Deploy}";
 
         var command = Advice.To("Application")
             .With("--application-name", account.Name)
