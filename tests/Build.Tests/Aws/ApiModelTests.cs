@@ -4,7 +4,9 @@ using Quorum.Infra;
 
 namespace Build.Tests.Aws;
 
-/// <summary>The graph against AWS's API models. The pipeline's own requests are checked where a whole run is: DeployRoleTests.</summary>
+/// <summary>
+/// Validates the resource graph against AWS's API models. DeployRoleTests validates the pipeline's own requests during a complete run.
+/// </summary>
 public sealed class ApiModelTests
 {
     private static readonly InfraConfig Usual = new() { ClusterName = "quorum-test", Region = "eu-west-1", AccountId = "000000000000" };
@@ -44,7 +46,7 @@ public sealed class ApiModelTests
             GitHubRepository = "octo-org@1234/octo-repo@5678",
             GitHubPlans = true,
             IamPath = "/a_+=,.@-/".PadRight(63, 'p') + "/",
-            // Route 53's model has ten tags in a call, and the zone has two of ours.
+            // Route 53's API model allows ten tags per call, and Quorum adds two tags of its own to the hosted zone.
             Tags = Enumerable.Range(0, 8).ToDictionary(n => $"{n} _.:/=+-@é".PadRight(128, 'k'), _ => "_.:/=+-@ é".PadRight(256, 'v')),
         },
     };
@@ -65,7 +67,7 @@ public sealed class ApiModelTests
     [Fact]
     public void InstanceTypes_ThatWeAccept_Exist()
     {
-        // The advice for a wrong type lists all families, and that for a wrong size all sizes.
+        // The advice for an unknown instance type lists all families, and the advice for an unknown size lists all sizes.
         var types = (from family in InstanceTypes.Instead("").Split(' ', ',')
                      from size in InstanceTypes.Instead(family).Split(' ', ',')
                      where InstanceTypes.Find($"{family}.{size}") is not null
@@ -93,7 +95,7 @@ public sealed class ApiModelTests
     public void Resource_ThatAwsRefuses_IsFound(string inputs, string problem) => Assert.Contains(
         problem, Assert.Single(ProviderCalls.Problems("aws:lb/targetGroup:TargetGroup", JsonNode.Parse(inputs)!.AsObject()).ToList()));
 
-    /// <summary>Shows them all, and in full.</summary>
+    /// <summary>Fails if there are any problems, and prints all of them without truncation.</summary>
     internal static void AssertNone(IEnumerable<string> problems)
     {
         if (string.Join('\n', problems.Distinct()) is { Length: > 0 } text) Assert.Fail(text);

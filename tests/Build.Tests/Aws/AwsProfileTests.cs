@@ -39,7 +39,7 @@ public sealed class AwsProfileTests
         desk.Configure(Second, $"\"DeployAccount\": \"{AwsAccount.Id}\", \"DeployRegion\": \"{AwsAccount.Region}\"");
         desk.Configure(Second, $"\"InfraOptions\": \"{AwsAccount.InfraOptions};createGitHubProvider=false\"");
         await RunAsync($"./build.sh ProvisionInfra --profile prod >said 2>&1 || true\ncat said\ngit checkout -q {Second}\n"
-            + "grep -q 'need 3 Elastic IPs, and the account uses 3 of its 5' said");
+            + "grep -q 'need 3 Elastic IPs, but the account already uses 3 of its quota of 5' said");
 
         // A change of the image and one of the infrastructure. The profile loses the extra slot.
         await RunAsync($"git checkout -q HEAD~1 {Profile}");

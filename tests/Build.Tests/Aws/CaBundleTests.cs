@@ -10,11 +10,11 @@ public sealed class CaBundleTests
 
     private readonly TeamCa _ca = new();
 
-    /// <summary>The profile assumes a role, which the SDK does with a client of its own.</summary>
+    /// <summary>The AWS profile assumes a role, because the SDK uses a separate HTTP client for that call.</summary>
     [Theory]
     [Trait(Tier.Name, Tier.Ci)]
     [InlineData("ProvisionInfra", "222222222222")]
-    [InlineData("PinBaseImage", "present digest")]
+    [InlineData("PinBaseImage", "current digest")]
     public async Task Command_BehindAProxyWithItsOwnCa_NamesTheVariableAndThenGetsItsAnswer(string target, string answered)
     {
         using var proxy = new InspectingProxy(_ca.Issue([Host]), AnswerForSts);
@@ -55,7 +55,7 @@ public sealed class CaBundleTests
     }
 
     [Theory]
-    [InlineData("other.pem", Host, 90, "lacks its root")]
+    [InlineData("other.pem", Host, 90, "does not contain that issuer's root certificate")]
     [InlineData("missing.pem", Host, 90, "cannot be read")]
     [InlineData("text.pem", Host, 90, "has no certificate")]
     [InlineData("ca.pem", "another.test", 90, "for another host")]

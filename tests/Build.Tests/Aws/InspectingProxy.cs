@@ -8,7 +8,9 @@ using System.Text;
 
 namespace Build.Tests.Aws;
 
-/// <summary>A company's proxy on loopback. It opens each tunnel's TLS with its own certificate, and answers by itself.</summary>
+/// <summary>
+/// A TLS-inspecting company proxy on loopback. It terminates TLS with its own certificate, and responds without forwarding the request.
+/// </summary>
 internal sealed class InspectingProxy : IDisposable
 {
     private const string Length = "Content-Length:";
@@ -17,8 +19,8 @@ internal sealed class InspectingProxy : IDisposable
     private readonly SslServerAuthenticationOptions _tls;
     private readonly Func<string, string> _answer;
 
-    /// <param name="issued">As <see cref="TeamCa.Issue"/> returns it.</param>
-    /// <param name="answer">Gets a request's body, and returns that of the answer.</param>
+    /// <param name="issued">The proxy's certificates and key, as returned by <see cref="TeamCa.Issue"/>.</param>
+    /// <param name="answer">Returns the response body for a request body.</param>
     public InspectingProxy(string[] issued, Func<string, string> answer)
     {
         var own = X509Certificate2.CreateFromPem(issued[3], issued[2]);
@@ -31,7 +33,7 @@ internal sealed class InspectingProxy : IDisposable
 
     public string Url => $"http://{_listener.LocalEndpoint}";
 
-    /// <summary>The bodies of the requests that it could read.</summary>
+    /// <summary>The bodies of the requests that the proxy decrypted.</summary>
     public ConcurrentQueue<string> Seen { get; } = new();
 
     public void Dispose() => _listener.Dispose();

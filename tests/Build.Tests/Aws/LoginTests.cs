@@ -7,7 +7,9 @@ using Build.Tests.BadInput;
 
 namespace Build.Tests.Aws;
 
-/// <summary>The built program on a desk where the AWS CLI has logged in. A server on loopback answers for SSO, OIDC and STS.</summary>
+/// <summary>
+/// Runs the built program on a workstation where the AWS CLI is logged in. A loopback server simulates SSO, OIDC and STS.
+/// </summary>
 [Trait(Tier.Name, Tier.Ci)]
 public sealed class LoginTests : IAsyncDisposable
 {
@@ -29,7 +31,7 @@ public sealed class LoginTests : IAsyncDisposable
 
     public LoginTests() => _aws = new(AnswerAsync);
 
-    /// <summary>The token of <c>aws sso login</c> lasts an hour, so the usual run must renew it first.</summary>
+    /// <summary>The token from <c>aws sso login</c> is valid for one hour, so a typical run must renew it first.</summary>
     [Fact]
     public async Task Command_AfterAwsSsoLogin_RenewsTheTokenAndSignsWithTheRolesKey()
     {
@@ -37,8 +39,8 @@ public sealed class LoginTests : IAsyncDisposable
 
         var run = await RunAsync(Sso);
 
-        // The profile names another account, so the run ends after its first call.
-        BadInputProcessTests.Refused(run, $"the credentials are of {Account}, DeployAccount is 111111111111");
+        // The profile specifies a different account, so the run stops after its first AWS call.
+        BadInputProcessTests.Refused(run, $"the credentials belong to account {Account}, but DeployAccount is 111111111111");
         Assert.Equal(["/token", "/federation/credentials", "/"], _calls);
         Assert.DoesNotContain(Renewed, run.All, StringComparison.Ordinal);
     }

@@ -4,7 +4,9 @@ using Build.Tests.Workflows;
 
 namespace Build.Tests.Aws;
 
-/// <summary>The real workflows with the real build, over several commits: runs are cancelled, and old ones come back.</summary>
+/// <summary>
+/// Runs the real workflows and the real build over several commits, including cancelled runs and deployments of older commits.
+/// </summary>
 [Trait(Tier.Name, Tier.Scheduled)]
 public sealed partial class PipelineHistoryTests : IAsyncLifetime
 {
@@ -14,7 +16,7 @@ public sealed partial class PipelineHistoryTests : IAsyncLifetime
     private PlayedRepository _repository = null!;
     private PlayedRunner _desk = null!;
 
-    /// <summary>A person deploys staging, and sets its environment up.</summary>
+    /// <summary>Deploys staging as an administrator, and sets up its GitHub environment.</summary>
     public async ValueTask InitializeAsync()
     {
         _account = await AwsAccount.StartAsync();
@@ -53,7 +55,7 @@ public sealed partial class PipelineHistoryTests : IAsyncLifetime
             TestContext.Current.TestOutputHelper!.WriteLine($"{Said(cancelled)}\n{Said(next)}");
             Assert.Contains("Interrupted", Said(cancelled), StringComparison.Ordinal);
             Assert.Matches("^## ❌ [\\s\\S]*(interrupted|cancelled)", cancelled.Summary);
-            Assert.Matches("[23] slots rolled", Said(next)); // a build that had gone on would have left none
+            Assert.Matches("[23] slots rolled", Said(next)); // If the cancelled build had continued, no slots would be left to roll.
         }
 
         TestContext.Current.TestOutputHelper!.WriteLine($"[COUNT] {points.Length} workflow runs cancelled by signals");

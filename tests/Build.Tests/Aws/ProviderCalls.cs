@@ -3,11 +3,12 @@ using Quorum.ApiModels;
 
 namespace Build.Tests.Aws;
 
-/// <summary>Where Pulumi's provider puts each input of a resource when it calls AWS.</summary>
+/// <summary>Maps each input of a Pulumi resource to the AWS API parameter that the provider sends it in.</summary>
 internal static class ProviderCalls
 {
-    // TYPE SERVICE PLACE, and the inputs that are not a member of that name in that place. They go to another member there, to a member of
-    // another call (/…), or nowhere (-): only the provider reads those.
+    // Each row has the resource type, the AWS service, and the API call or structure that receives the inputs. By default, an input maps to
+    // the member of the same name. Exceptions follow as input=target, where the target is another member, a member of another call (/…), or
+    // "-" if only the provider reads the input.
     private const string Table = """
         Group autoscaling CreateAutoScalingGroup name=AutoScalingGroupName vpcZoneIdentifiers[]=VPCZoneIdentifier waitForCapacityTimeout=-
           launchTemplate.id=LaunchTemplate.LaunchTemplateId enabledMetrics=/EnableMetricsCollection.Metrics
@@ -76,7 +77,7 @@ internal static class ProviderCalls
     private static readonly Dictionary<string, string[]> Rows = Table.ReplaceLineEndings("\n").Replace("\n  ", " ").Split('\n')
         .Select(line => line.Split(' ')).ToDictionary(words => words[0]);
 
-    /// <param name="type">E.g. <c>aws:ec2/vpc:Vpc</c>.</param>
+    /// <param name="type">The Pulumi resource type, e.g. <c>aws:ec2/vpc:Vpc</c>.</param>
     public static IEnumerable<string> Problems(string type, JsonObject inputs)
     {
         if (Rows.GetValueOrDefault(type.Split(':')[^1]) is not [_, var service, var place, .. var rest]) return [$"{type} has no row"];
@@ -91,7 +92,7 @@ internal static class ProviderCalls
                 if (target == "-") return [];
                 member = target.StartsWith('/') ? target[1..] : $"{place}.{target}";
             }
-            // Maps in Pulumi, and lists in every service but one.
+            // Tags and dimensions are maps in Pulumi, but lists in every AWS service except CloudWatch Logs.
             if (value is JsonObject map && input.Split('.')[^1] is "tags" or "dimensions" && service != "logs")
                 value = Pairs(map, input == "dimensions" ? "name" : "key");
             var isSplit = moved.Keys.Any(key => key != input && key.StartsWith(input, StringComparison.Ordinal));

@@ -4,7 +4,7 @@ using Quorum.Provisioning.Pinning;
 
 namespace Build.Tests.Aws;
 
-/// <summary>The weekly jobs for the AMI, with the real build and with the read-only roles of two stacks in one account.</summary>
+/// <summary>Runs the weekly AMI refresh jobs with the real build, using the read-only roles of two stacks in one account.</summary>
 [Trait(Tier.Name, Tier.Scheduled)]
 public sealed class RefreshAmiTests
 {
@@ -40,7 +40,8 @@ public sealed class RefreshAmiTests
             repository.Set(environment, "NIGHTLY_ROLE_ARN", role);
         }
 
-        // The other jobs ask public registries. The player's own build.sh would count as a change unless it is committed.
+        // Disable the other jobs, because they query public registries. Commit the simulated runner's own build.sh, because it would
+        // otherwise count as a change.
         await RunAsync("""
             sed -i -E 's/^  (base-image|patch|packages):$/&\n    if: ${{ false }}/' .github/workflows/refresh-pins.yml
             [ "$(grep -c ' false }' .github/workflows/refresh-pins.yml)" = 3 ]
@@ -49,7 +50,7 @@ public sealed class RefreshAmiTests
             git push -q origin main
             """);
 
-        // The job renew needs nodes, and these stacks have none.
+        // Skip the "renew" job, because it needs running nodes and these stacks have none.
         var jobs = await repository.PlayAsync("refresh.yml", without: "renew");
 
         Assert.All(jobs, job => Assert.True(job.Result != "failure", $"{job.Name}: {string.Join('\n', job.Steps)}"));

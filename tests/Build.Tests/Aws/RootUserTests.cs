@@ -5,7 +5,7 @@ using Build.Tests.BadInput;
 
 namespace Build.Tests.Aws;
 
-/// <summary>The built program with the keys of an account's root user. A server on loopback answers for STS.</summary>
+/// <summary>Runs the built program with the access keys of an account's root user. A loopback server simulates STS.</summary>
 [Trait(Tier.Name, Tier.Ci)]
 public sealed class RootUserTests
 {

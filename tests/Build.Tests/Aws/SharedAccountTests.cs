@@ -3,7 +3,9 @@ using System.Text.RegularExpressions;
 
 namespace Build.Tests.Aws;
 
-/// <summary>Staging and prod in one account, with the profiles of the guide. Each run has its caller's rights.</summary>
+/// <summary>
+/// Deploys staging and prod into one account, with the profiles from the AWS guide. Each run has only its caller's permissions.
+/// </summary>
 [Trait(Tier.Name, Tier.Scheduled)]
 public sealed partial class SharedAccountTests
 {

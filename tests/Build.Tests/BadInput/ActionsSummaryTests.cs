@@ -1,6 +1,6 @@
 namespace Build.Tests.BadInput;
 
-/// <summary>What GitHub shows of a run must be what the run has found.</summary>
+/// <summary>The job summary on GitHub must match the actual result of the run.</summary>
 [Trait(Tier.Name, Tier.Ci)]
 public sealed class ActionsSummaryTests
 {

@@ -23,12 +23,12 @@ public sealed class BadInputProcessTests
         "Skip = Status: expected one of LocalUp, BuildImage, PushToEcr, ProvisionInfra, RollService, SmokeTestCluster")]
     [InlineData("Deploy", "NUKE_SKIP=SmokeTestCluster+Deploy", "Skip = Deploy: expected one of LocalUp,")]
     [InlineData("Deploy", "NUKE_HOST=foo", "Host = foo: expected one of ")]
-    [InlineData("Deploi", "", "Argument = Deploi: no target of this build; did you mean Deploy?")]
+    [InlineData("Deploi", "", "Argument = Deploi: not a target of this build; did you mean Deploy?")]
     [InlineData("Deploy --since .nuke/parameters.json", "", "this file is not a result of Smoke")]
     [InlineData(
         "Plan --skip-rules nosuch",
         "",
-        "SkipRules = nosuch: no rule that can be switched off; there are: account, base-signature, bastion")]
+        "SkipRules = nosuch: not a rule that can be skipped; choose from: account, base-signature, bastion")]
     [InlineData("Deploy --infra-options nosuch=1", "", "nosuch")]
     [InlineData(
         "PinAmi --slot-instance-type q9.large --infra-options amiId=newest",
@@ -54,7 +54,7 @@ public sealed class BadInputProcessTests
     [InlineData("[]", ".nuke/parameters.json = (unreadable): expected a JSON object: it holds a JSON array")]
     [InlineData("", ".nuke/parameters.json = (unreadable): expected a JSON object: the file is empty")]
     [InlineData("{}", "ZoneCount = (empty): must be set with --zone-count or in .nuke/parameters.json")]
-    [InlineData("{ \"Clowd\": \"local\" }", "Key = Clowd: no parameter of this build; did you mean Cloud?")]
+    [InlineData("{ \"Clowd\": \"local\" }", "Key = Clowd: not a parameter of this build; did you mean Cloud?")]
     public async Task ParametersFile_Corrupt_IsSaidAndNothingChanges(string text, string said)
     {
         await using var copy = new RepositoryCopy();

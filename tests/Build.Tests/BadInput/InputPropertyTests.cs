@@ -6,7 +6,7 @@ using Quorum.Settings;
 
 namespace Build.Tests.BadInput;
 
-/// <summary>No input makes a run that was not asked for, and each refusal names the value and its place.</summary>
+/// <summary>No input starts a run that the user did not request, and each error shows the invalid value and where it was set.</summary>
 public sealed class InputPropertyTests
 {
     private const ulong Seed = 20261225;
@@ -111,7 +111,7 @@ public sealed class InputPropertyTests
         });
     }
 
-    // Sample would fix the seed of its first case only.
+    // CsCheck's Sample method applies a fixed seed only to its first case, so the cases are generated here.
     private static List<T> Draw<T>(Gen<T> generator)
     {
         var random = new PCG(1, Seed);

@@ -4,7 +4,10 @@ using Quorum.Settings;
 
 namespace Build.Tests.BadInput;
 
-/// <summary>Input as people write it. The first columns are the command line, the environment and a profile's file.</summary>
+/// <summary>
+/// Tests input as users write it. The first arguments of a test case are the command line, the environment variables and the profile's
+/// file.
+/// </summary>
 public sealed class InputReaderTests
 {
     [Theory]
@@ -100,22 +103,22 @@ public sealed class InputReaderTests
     [InlineData("Destroy --dry-run ", "DryRun = (empty): expected true or false")]
     [InlineData("Destroy \u2014dry-run", "Argument = \u2014dry-run: this has a typographic dash; type plain hyphens: --dry-run")]
     [InlineData("Deploy --allow a \u2013\u2013dry\u2011run", "type plain hyphens: --dry-run")]
-    [InlineData("Deploy --allow a dry-run", "Argument = dry-run: no target of this build; did you mean --dry-run?")]
+    [InlineData("Deploy --allow a dry-run", "Argument = dry-run: not a target of this build; did you mean --dry-run?")]
     [InlineData("Deploy --allow a,--dry-run", "Allow = --dry-run: expected a name")]
-    [InlineData("Drill --drill-slot es-a1\u00a0--dry-run", "DrillSlot = es-a1<U+00A0>--dry-run: a pasted space")]
-    [InlineData("--since Plan", "Since = Plan: a target, or the value of --since?")]
-    [InlineData("--allow a plan", "Allow = plan: a target, or the value of --allow?")]
-    [InlineData("Plan --cluster-name my deploy", "Argument = deploy: a second target")]
+    [InlineData("Drill --drill-slot es-a1\u00a0--dry-run", "DrillSlot = es-a1<U+00A0>--dry-run: a pasted non-standard space")]
+    [InlineData("--since Plan", "Since = Plan: this could be a target or the value of --since.")]
+    [InlineData("--allow a plan", "Allow = plan: this could be a target or the value of --allow.")]
+    [InlineData("Plan --cluster-name my deploy", "Argument = deploy: this could be a second target")]
     [InlineData("Plan --target Deploy", "Argument = Plan: put all targets after --target")]
-    [InlineData(" --no-logo", "Argument = (empty): no target")]
+    [InlineData(" --no-logo", "Argument = (empty): not a target")]
     [InlineData("Deploy --profile ", "Profile = (empty)")]
     [InlineData("Deploy --root nowhere", "Root = nowhere: expected a repository with a .nuke folder")]
     [InlineData("Deploy --host desk", "Host = desk: expected one of")]
-    [InlineData("Deploy --api-key=abc", "Argument = --api-key=(secret): no parameter")]
+    [InlineData("Deploy --api-key=abc", "Argument = --api-key=(secret): not a parameter")]
     [InlineData("Plan --volume-size -5", "VolumeSize = -5: expected a whole number")]
-    [InlineData("Plan --volume-size 200 GiB", "Argument = GiB: no target")]
+    [InlineData("Plan --volume-size 200 GiB", "Argument = GiB: not a target")]
     [InlineData("Plan --cloud local,aws", "Cloud = local,aws: expected local")]
-    [InlineData("Plan --deploy-region eu-cental-1", "DeployRegion = eu-cental-1: no known AWS region; did you mean eu-central-1?")]
+    [InlineData("Plan --deploy-region eu-cental-1", "DeployRegion = eu-cental-1: not a known AWS region; did you mean eu-central-1?")]
     [InlineData("Plan --deploy-region eu-central-8 --new-region eu-central-9", "add --new-region eu-central-8")]
     [InlineData(
         "Plan --elasticsearch-version 8.19.026", "ElasticsearchVersion = 8.19.026: expected major.minor.patch without leading zeros")]
@@ -125,23 +128,23 @@ public sealed class InputReaderTests
 
     [Theory]
     [InlineData("DRY_RUN=ture", "DryRun = ture: expected true or false")]
-    [InlineData("DRY_RUN=1|NUKE_DRY_RUN=0", "NUKE_DRY_RUN has another value")]
+    [InlineData("DRY_RUN=1|NUKE_DRY_RUN=0", "NUKE_DRY_RUN has a different value")]
     [InlineData("TARGET=Stauts", "did you mean Status?")]
-    [InlineData("NUKE_TARGET=x86_64", "Target = x86_64: no target")]
+    [InlineData("NUKE_TARGET=x86_64", "Target = x86_64: not a target")]
     [InlineData("PROFILE=prdo", "Profile = prdo: no such profile")]
     [InlineData("VOLUME_SIZE=1\u00a0000", "VolumeSize = 1<U+00A0>000: expected a whole number")]
     public void Variable_Wrong_IsRefusedWithValueAndName(string variables, string said) =>
         Refused(Given.Read("", variables), said, $"environment variable {variables.Split('=')[0]}");
 
     [Theory]
-    [InlineData("\"VolumeSize\": \"300\"", "Key = VolumeSize: line 2 has it too")]
-    [InlineData("\"ZoneCuont\": \"3\"", "Key = ZoneCuont: no parameter of this build; did you mean ZoneCount?")]
+    [InlineData("\"VolumeSize\": \"300\"", "Key = VolumeSize: is also set on line 2;")]
+    [InlineData("\"ZoneCuont\": \"3\"", "Key = ZoneCuont: not a parameter of this build; did you mean ZoneCount?")]
     [InlineData("\"zone-count\": \"3\"", "did you mean ZoneCount?")]
-    [InlineData("\"cluster\": { \"name\": \"x\" }", "Key = cluster: no parameter of this build")]
+    [InlineData("\"cluster\": { \"name\": \"x\" }", "Key = cluster: not a parameter of this build")]
     [InlineData("\"DryRun\": \"perhaps\"", "DryRun = perhaps: expected true or false")]
     [InlineData("\"SlotsPerZone\": [1, 2]", "SlotsPerZone = 1 2: expected one value")]
     [InlineData("\"SlotsPerZone\": -1", "SlotsPerZone = -1: expected a whole number")]
-    [InlineData("\"Cloud\": { \"a\": 1 }", "Cloud = { \"a\": 1 }: text")]
+    [InlineData("\"Cloud\": { \"a\": 1 }", "Cloud = { \"a\": 1 }: expected text")]
     [InlineData("\"InfraOptions\": { \"natGateways\": null }", "one plain value or list for each key")]
     [InlineData("\"InfraOptions\": { \"natGateways\": \"one\", \"natGateways\": \"one\" }", "give natGateways only once")]
     [InlineData("\"InfraOptions\": { \"amiId\": \"newest\" }", "amiId=newest: expected an AMI id")]
@@ -158,7 +161,7 @@ public sealed class InputReaderTests
         using var root = new TemporaryFolder();
         root.Write(".nuke/parameters.json", "{}".PadRight(Limits.ParameterFileKiB * 1024 + 1));
         var sources = InputSources.OfThisProcess() with { Arguments = ["--root", root.Path], Variables = new Dictionary<string, string>() };
-        Assert.Equal("it is larger than 256 KiB", Assert.Single(InputReader.Read(Given.Build, sources).Problems).Right);
+        Assert.Equal("the file is larger than 256 KiB", Assert.Single(InputReader.Read(Given.Build, sources).Problems).Right);
     }
 
     [Fact]

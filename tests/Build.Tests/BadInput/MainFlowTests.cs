@@ -42,7 +42,7 @@ public sealed class MainFlowTests(Ward ward)
     public async Task LocalDown_ThenDeploy_GoesOnWithTheSameClusterAndASecondDeployChangesNothing()
     {
         await WellAsync("LocalDown");
-        BadInputProcessTests.Refused(await _copy.RunAsync("Status"), "The embedded AWS of this checkout does not run");
+        BadInputProcessTests.Refused(await _copy.RunAsync("Status"), "The embedded AWS of this checkout is not running");
         await WellAsync("Deploy");
 
         string[] arguments = ["Deploy", "--local-port", $"{_copy.Port}", "--local-runtime", "simulated"];
@@ -73,11 +73,11 @@ public sealed class MainFlowTests(Ward ward)
         string[] port = ["--local-port", $"{_copy.Port}"];
         foreach (var target in (string[])["Status", "Rollback"])
             BadInputProcessTests.Refused(
-                await other.RunWithAsync(null, [target, .. port]), "The embedded AWS of this checkout does not run");
+                await other.RunWithAsync(null, [target, .. port]), "The embedded AWS of this checkout is not running");
 
         var up = await other.RunWithAsync(null, ["LocalUp", .. port]);
         Assert.True(up.ExitCode == 0, up.All);
-        Assert.Contains($"({_copy.Port} was taken)", up.Output, StringComparison.Ordinal);
+        Assert.Contains($"(port {_copy.Port} was in use)", up.Output, StringComparison.Ordinal);
         // Found where it is, whatever port the command names.
         Assert.Equal(0, (await other.RunWithAsync(null, ["LocalDown", .. port])).ExitCode);
         Assert.Null(other.CloudPid);

@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 
 namespace Build.Tests.BadInput;
 
-/// <summary>What people and programs get from a command, typed into a shell.</summary>
+/// <summary>Tests the output that users and programs get when they run a command in a shell.</summary>
 [Collection<SharedCluster>]
 [Trait(Tier.Name, Tier.Ci)]
 public sealed class OutputTests(Ward ward)
@@ -13,7 +13,7 @@ public sealed class OutputTests(Ward ward)
     {
         Assert.SkipWhen(ProcessRun.OnPath("jq") is null, "jq is not on PATH.");
         var commands = Page.All.SelectMany(page => page.Commands)
-            // A table escapes the bar.
+            // In a Markdown table, the pipe character is escaped with a backslash.
             .Select(command => Regex.Replace(command, @" --profile (prod|staging)\b|\\(?=\|)", ""))
             .Where(command => command.Contains(" | ", StringComparison.Ordinal)).Distinct().ToList();
         Assert.NotEmpty(commands);
@@ -64,7 +64,7 @@ public sealed class OutputTests(Ward ward)
         try
         {
             foreach (Match advice in Regex.Matches(refused.Output, "(?<=both: |then: ).*")) await OutputOfAsync(advice.Value);
-            // Without a name on the command line, a command is about the cluster that is there.
+            // Without a cluster name on the command line, a command applies to the profile's existing cluster.
             ward.Copy.Write(".nuke/parameters.local-second.json", "{}");
 
             Assert.Matches("(?s)second.*green", await OutputOfAsync("./build.sh Status --profile local-second"));
@@ -93,7 +93,7 @@ public sealed class OutputTests(Ward ward)
     public async Task Run_ThatMayNotOpenItsLock_SaysWhatToDo()
     {
         await using var copy = new RepositoryCopy();
-        // Opening a folder is denied to root as well.
+        // Use a folder as the lock file, because even root cannot open a folder as a file.
         Directory.CreateDirectory(copy.At(".nuke/temp/run.lock"));
 
         BadInputProcessTests.Refused(await copy.RunAsync("Status"), "→ run the build as that user");

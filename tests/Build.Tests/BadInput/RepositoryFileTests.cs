@@ -23,7 +23,7 @@ public sealed class RepositoryFileTests : IDisposable
 
     [Theory]
     [InlineData("{}", "it has no \"images\"")]
-    [InlineData("""{ "images": { "es:1": null } }""", "es:1 needs sha256:")]
+    [InlineData("""{ "images": { "es:1": null } }""", "es:1 needs a digest (sha256:")]
     [InlineData("{ \"images\": {},\n\"images\": {} }", "line 2 has")]
     [InlineData("{\n<<<<<<< HEAD", "line 2 has")]
     public void BaseLock_Damaged_SaysWhatIsWrong(string text, string said)
@@ -65,7 +65,7 @@ public sealed class RepositoryFileTests : IDisposable
     }
 
     [Theory]
-    [InlineData("2099-01-01", "1.1.2099", "\"1.1.2099\" is not a day")]
+    [InlineData("2099-01-01", "1.1.2099", "\"1.1.2099\" is not a date")]
     [InlineData("\"fixedIn\"", "\"fixed\"", "the object that ends in line 2 lacks 'fixedIn'")]
     [InlineData("[]", "[null]", "an entry is null")]
     [InlineData("[]", "null", "line 3 has")]

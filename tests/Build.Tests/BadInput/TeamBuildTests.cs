@@ -1,6 +1,6 @@
 namespace Build.Tests.BadInput;
 
-/// <summary>The reader in front of the real engine, with a build that is not ours: tests/Shared/TeamBuild.</summary>
+/// <summary>Tests Quorum's input reader with the real Nuke engine, using the sample team build in tests/Shared/TeamBuild.</summary>
 [Trait(Tier.Name, Tier.Ci)]
 public sealed class TeamBuildTests : IDisposable
 {
@@ -28,7 +28,7 @@ public sealed class TeamBuildTests : IDisposable
     public async Task Host_UnlessGiven_IsTheOneThatRuns(string line, string variable, string host) =>
         Assert.Contains($"runs on {host}", (await RunAsync("{}", line, new() { [variable] = "true" })).All);
 
-    /// <summary>Nuke 10.1 asks the converter when it makes its schema, and dies of an answer that is not its own.</summary>
+    /// <summary>Nuke 10.1 uses the host's type converter to generate its schema, and crashes unless that converter is Nuke's own.</summary>
     [Fact]
     public async Task Host_OnceItIsFound_HasTheEnginesConverterAgain() =>
         Assert.Contains("hosts are converted by Nuke.Build", (await RunAsync("{}", "Announce", [])).Lines);

@@ -8,12 +8,14 @@ using Quorum.Settings;
 
 namespace Build.Tests.BadInput;
 
-/// <summary>A value that shapes slots is told, with its place, exactly when changing it changes no slot.</summary>
+/// <summary>
+/// Quorum reports that a slot setting has no effect, and where it was set, if and only if changing the setting changes no slot.
+/// </summary>
 public sealed class WithoutEffectTests
 {
     private const string Short = """{ "InfraOptions": { "dedicatedMasters": true, "volumeIops": 4000 } }""";
 
-    /// <summary>Two values of each, of which neither is the default.</summary>
+    /// <summary>Two non-default values for each setting.</summary>
     private static readonly Dictionary<string, string[]> Values = new()
     {
         ["SlotsPerZone"] = ["3", "4"],
@@ -61,7 +63,7 @@ public sealed class WithoutEffectTests
                 {
                     var told = Told(input).Where(problem => problem.Value.Split('=')[^1] == values[0]);
                     var isTold = told.Any(problem => problem.Place!.Name.Contains(place, StringComparison.Ordinal));
-                    Assert.True(isTold != hasEffect, $"{name} in {place} with {groups}: told is {isTold}");
+                    Assert.True(isTold != hasEffect, $"{name} in {place} with {groups}: reported as having no effect: {isTold}");
                 }
             }
         }
@@ -108,7 +110,7 @@ public sealed class WithoutEffectTests
         Assert.Equal(900, GivenSettings.Read(raised).Infra.Slots.First(slot => slot.Group == group).VolumeSize);
     }
 
-    /// <summary>The short form, and each pairing of groups that say nothing, one thing or everything.</summary>
+    /// <summary>Returns the layout without NodeGroups, and combinations of groups that set none, one or all of their values.</summary>
     private static IEnumerable<string> Layouts()
     {
         string[] says = ["", string.Join(',', OwnValues), "\"Count\": 3", .. OwnValues];

@@ -4,7 +4,9 @@ using Microsoft.Extensions.Logging;
 
 namespace Build.Tests.Bootstrap;
 
-/// <summary>Pulumi depends on a package with a security advisory, and another advisory can appear on any day.</summary>
+/// <summary>
+/// A security advisory must not fail the package restore. One of Pulumi's dependencies has an advisory, and more can appear at any time.
+/// </summary>
 [Trait(Tier.Name, Tier.Ci)]
 public sealed class AdvisoryTests
 {
@@ -25,7 +27,7 @@ public sealed class AdvisoryTests
             </configuration>
             """);
 
-        // The feed has only a higher version than this one, as a curated feed often does. That is a warning too.
+        // The feed has only a newer version than the requested one, as is common with curated feeds. NuGet warns about that too.
         folder.Write("Team.csproj", """
             <Project Sdk="Microsoft.NET.Sdk"><ItemGroup><PackageReference Include="Flawed" Version="1.0.0" /></ItemGroup></Project>
             """);

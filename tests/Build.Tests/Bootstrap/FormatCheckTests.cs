@@ -1,6 +1,6 @@
 namespace Build.Tests.Bootstrap;
 
-/// <summary>TestFormat in a tiny repository, where a tag stands for the first release.</summary>
+/// <summary>Runs TestFormat in a tiny repository, where a git tag represents the commit of the first release.</summary>
 [Trait(Tier.Name, Tier.Scheduled)]
 public sealed class FormatCheckTests
 {

@@ -3,8 +3,8 @@ using Mono.Cecil;
 namespace Build.Tests.Bootstrap;
 
 /// <summary>
-/// Our assemblies are compiled against Nuke 8.0.0, and run on any version up to 10.1.0. If a member has changed in between,
-/// the compiler cannot tell: the target that uses it dies.
+/// Our assemblies are compiled against Nuke 8.0.0, and run on any version up to 10.1.0. The compiler cannot detect that a member changed
+/// between these versions, so a target that uses such a member would crash at run time.
 /// </summary>
 public sealed class NukeMemberTests
 {
@@ -12,7 +12,7 @@ public sealed class NukeMemberTests
 
     private static readonly string BuildFolder = Path.Combine(ProcessRun.Repository, "build", "bin", "Debug");
 
-    /// <summary>The wrappers are generated anew for each release of Nuke, and their signatures change.</summary>
+    /// <summary>Nuke regenerates its tool wrappers for each release, and their signatures change.</summary>
     [Fact]
     public void Members_ThatWeUse_AreOfNoToolWrapper() =>
         Assert.DoesNotContain(NamesOfUsedMembers(), name => name.Contains("Nuke.Common.Tools.", StringComparison.Ordinal));
@@ -35,7 +35,7 @@ public sealed class NukeMemberTests
             """);
     }
 
-    /// <summary>With a full package feed, that is 10.1.0.</summary>
+    /// <summary>With a complete package feed, the build runs on Nuke 10.1.0.</summary>
     [Fact]
     public void Members_ThatWeUse_ExistInTheVersionThatTheBuildRunsOn()
     {
@@ -53,7 +53,7 @@ public sealed class NukeMemberTests
         return [.. UsedMembers(resolver).Select(Name).Distinct().Order(StringComparer.Ordinal)];
     }
 
-    /// <summary>Types, methods and fields.</summary>
+    /// <summary>Returns the Nuke types, methods and fields that Quorum's assemblies reference.</summary>
     private static List<MemberReference> UsedMembers(IAssemblyResolver resolver)
     {
         var reading = new ReaderParameters { AssemblyResolver = resolver, InMemory = true };

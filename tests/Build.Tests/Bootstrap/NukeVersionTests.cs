@@ -4,10 +4,12 @@ using Quorum.Build;
 
 namespace Build.Tests.Bootstrap;
 
-/// <summary>The lab loads the build into the process of a test, and a process can have only one version of Nuke.</summary>
+/// <summary>Tests must use the same Nuke version as the build, because they load the build into their own process.</summary>
 public sealed class NukeVersionTests
 {
-    /// <summary>This compares the requests, because different ones give the same version on a feed that has only one.</summary>
+    /// <summary>
+    /// Compares the requested versions, because a feed with only one version of Nuke resolves different requests to that same version.
+    /// </summary>
     [Fact]
     public void Project_ThatUsesTheLab_RequestsTheSameVersionsAsTheBuild()
     {

@@ -4,7 +4,7 @@ namespace Build.Tests.Bootstrap;
 
 public sealed class PackageVersionTests
 {
-    /// <summary>A version reaches teams only if a project names its package.</summary>
+    /// <summary>A centrally pinned package version applies to teams only if one of the product's projects references the package.</summary>
     [Fact]
     public void Versions_OfTheProduct_AreNamedByAProjectOfTheProduct()
     {

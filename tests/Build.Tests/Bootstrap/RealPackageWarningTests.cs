@@ -1,12 +1,18 @@
 namespace Build.Tests.Bootstrap;
 
-/// <summary>A warning that only the real packages raise must not fail a build: with the stand-ins, nobody sees it coming.</summary>
+/// <summary>
+/// Warnings that only the real AWS packages raise must not fail a build, because developers who build with the stand-in packages never see
+/// them.
+/// </summary>
 [Trait(Tier.Name, Tier.Scheduled)]
 public sealed class RealPackageWarningTests
 {
     private const string Package = "AWSSDK.", OtherWarning = "OTHER1000";
 
-    /// <summary>Each analyzer of AWS has five rules: too short, too long, not the pattern, too small, too large.</summary>
+    /// <summary>
+    /// The diagnostic IDs of the AWS SDK analyzers. Each analyzer has five rules: too short, too long, pattern mismatch, too small and too
+    /// large.
+    /// </summary>
     private static readonly string[] AnalyzerIds =
     [
         .. from folder in Directory.GetDirectories(Path.Combine(ProcessRun.Repository, "workshop", "standins"), $"{Package}*")
@@ -35,7 +41,10 @@ public sealed class RealPackageWarningTests
         Assert.Contains($"error {OtherWarning}:", run.Output);
     }
 
-    /// <summary>An obsolete type can have any id for its warning, so the test needs none of the packages.</summary>
+    /// <summary>
+    /// Returns code that raises a warning with the given ID. The Obsolete attribute accepts any ID, so the test does not need the AWS
+    /// packages.
+    /// </summary>
     private static string CodeThatRaises(string id) =>
         $"""[Obsolete(DiagnosticId = "{id}")] class Old{id}; class Uses{id} : Old{id};""";
 }

@@ -3,7 +3,7 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Build.Tests.Desks;
 
-/// <summary>The build and the embedded AWS use the engine that the docker command would, or say why they cannot.</summary>
+/// <summary>The build and the embedded AWS use the same Docker engine as the docker command, or report why they cannot.</summary>
 [Trait(Tier.Name, Tier.Ci)]
 public sealed class DockerContextTests : IAsyncDisposable
 {
@@ -72,7 +72,7 @@ public sealed class DockerContextTests : IAsyncDisposable
         Assert.NotEmpty(engine.BuiltPlatforms);
     }
 
-    /// <summary>The engine lets in only the client whose files are written into the folder.</summary>
+    /// <summary>Starts an engine that accepts only one client certificate, and writes that client's TLS files to the folder.</summary>
     private LaptopEngine EngineBehindTls(string folder, string name)
     {
         var ca = new TeamCa();

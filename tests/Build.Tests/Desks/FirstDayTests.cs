@@ -1,6 +1,6 @@
 namespace Build.Tests.Desks;
 
-/// <summary>A new user's first day, in network namespaces that are like other people's machines.</summary>
+/// <summary>Runs a new user's first commands in network namespaces that imitate different workstations.</summary>
 public sealed class FirstDayTests
 {
     private static readonly string[] Names = ["mac", "crowded"];
@@ -12,9 +12,9 @@ public sealed class FirstDayTests
     [MemberData(nameof(Desks))]
     public async Task FirstDay_AtADesk_IsDone(string desk)
     {
-        Assert.SkipUnless(OperatingSystem.IsLinux(), "a desk is a network namespace of Linux");
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "a simulated workstation needs a Linux network namespace");
         var probe = await AtAsync(desk, "true");
-        Assert.SkipUnless(probe.ExitCode == 0, $"this user cannot make a desk: {probe.Error.Trim()}");
+        Assert.SkipUnless(probe.ExitCode == 0, $"this user cannot create the network namespace: {probe.Error.Trim()}");
 
         var day = await AtAsync(desk, "tests/desks/first-day");
 

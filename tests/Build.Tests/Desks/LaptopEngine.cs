@@ -8,10 +8,10 @@ using System.Web;
 
 namespace Build.Tests.Desks;
 
-/// <summary>A Docker engine that keeps only the names of images. It notes each pull and each build, and reaches no registry.</summary>
+/// <summary>A fake Docker engine that stores only image names. It records each pull and build, and contacts no registry.</summary>
 internal sealed class LaptopEngine : IDisposable
 {
-    // HttpListener refuses a POST without a length, and that is how a pull is asked for.
+    // HttpListener cannot be used, because it rejects a POST without Content-Length, which the client sends to pull an image.
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
 
     public LaptopEngine()
@@ -24,15 +24,15 @@ internal sealed class LaptopEngine : IDisposable
 
     public string Processor { get; init; } = "amd64";
 
-    /// <summary>Null for plain HTTP.</summary>
+    /// <summary>The server's TLS options, or null for plain HTTP.</summary>
     public SslServerAuthenticationOptions? Tls { get; init; }
 
-    /// <summary>Answers every request, as a server does that is not an engine.</summary>
+    /// <summary>If set, the response to every request. Use it to imitate a server that is not a Docker engine.</summary>
     public string? Page { get; init; }
 
     public double MemoryGiB { get; init; } = 16;
 
-    /// <summary>What a pull of this repository answers: the status and the body. Null lets it succeed.</summary>
+    /// <summary>Returns the status and body of a failed pull from the given repository, or null to let the pull succeed.</summary>
     public Func<string, (int Status, string Body)?> Refusal { get; set; } = _ => null;
 
     public ConcurrentBag<string> Images { get; } = [];
@@ -61,7 +61,7 @@ internal sealed class LaptopEngine : IDisposable
         var head = $"HTTP/1.1 {status} X\r\nContent-Type: application/json\r\nConnection: close\r\nContent-Length: {body.Length}\r\n\r\n";
         await stream.WriteAsync(Encoding.ASCII.GetBytes(head + body));
 
-        // A connection that is closed before all of it was read is reset, and the answer may get lost.
+        // Read the rest of the request. Closing a connection with unread data resets it, and the client may lose the response.
         await stream.CopyToAsync(Stream.Null);
     }
 

@@ -2,7 +2,9 @@ using System.Text.RegularExpressions;
 
 namespace Build.Tests.Desks;
 
-/// <summary>The first commands on a laptop whose engine is played. <c>tests/desks/laptop</c> does the like with a real one.</summary>
+/// <summary>
+/// Runs the first commands on a laptop with a fake Docker engine. <c>tests/desks/laptop</c> runs similar checks with a real engine.
+/// </summary>
 [Trait(Tier.Name, Tier.Scheduled)]
 public sealed class LaptopTests : IAsyncLifetime
 {
@@ -57,7 +59,7 @@ public sealed class LaptopTests : IAsyncLifetime
     [Theory]
     [InlineData(500, """{"message":"dial tcp:\n no such host"}""", "dial tcp: no such host")]
     [InlineData(200, """{"errorDetail":{"message":"no space left on device"}}""", "no space left on device")]
-    [InlineData(200, """{"status":"Pulling fs layer","id":"a"}""", "the engine's answer ended without the image")]
+    [InlineData(200, """{"status":"Pulling fs layer","id":"a"}""", "the Docker engine reported no error, but does not have the image")]
     public async Task LocalUp_WhenThePullFails_SaysWhyAndItsCommandsLeadToRealNodes(int status, string body, string why)
     {
         _engine = new() { Refusal = _ => (status, body) };
@@ -110,8 +112,8 @@ public sealed class LaptopTests : IAsyncLifetime
 
     [Theory]
     [InlineData($"quorum.test/elasticsearch:{Version}", Official, "containers: ")]
-    [InlineData("quorum.test/elasticsearch:8.17.2", Official, "is for tests, and pulls from this machine only")]
-    [InlineData("another", $"quorum.test/elasticsearch:{Version}", "a test image is in no registry")]
+    [InlineData("quorum.test/elasticsearch:8.17.2", Official, "so Quorum pulls only from registries on this machine")]
+    [InlineData("another", $"quorum.test/elasticsearch:{Version}", "test images are not published in any registry")]
     [InlineData("another", $"127.0.0.1:1/own:{Version}", $"pulled 127.0.0.1:1/own:{Version}")]
     public async Task LocalUp_AsTestsRunIt_AsksNoRegistryButOneOnLoopback(string present, string baseImage, string expected)
     {
@@ -148,7 +150,7 @@ public sealed class LaptopTests : IAsyncLifetime
         Assert.False(File.Exists(WatermarksMark));
     }
 
-    /// <summary>Runs the commands of the build that were advised, and returns what the last one said.</summary>
+    /// <summary>Runs the build commands that the output recommends, and returns the output of the last command.</summary>
     private async Task<string> FollowAsync(string said)
     {
         var commands = Regex.Matches(said, @"\./build\.sh ([^,)\n]+)");

@@ -6,7 +6,7 @@ using Quorum.Local;
 
 namespace Build.Tests.Desks;
 
-/// <summary>The process of the embedded AWS among the other programs of a desk.</summary>
+/// <summary>Tests how the embedded AWS process coexists with other programs on a workstation.</summary>
 [Trait(Tier.Name, Tier.Ci)]
 public sealed class LocalPortTests
 {
@@ -18,10 +18,10 @@ public sealed class LocalPortTests
         using var other = new TcpListener(IPAddress.Loopback, copy.Port);
         other.Start();
 
-        Assert.Contains($"({copy.Port} was taken)", await WellAsync(copy, "LocalUp"), StringComparison.Ordinal);
+        Assert.Contains($"(port {copy.Port} was in use)", await WellAsync(copy, "LocalUp"), StringComparison.Ordinal);
         var port = PortOf(copy);
         Assert.InRange(port, copy.Port + 1, copy.Port + 19);
-        Assert.Contains("ended;", await WellAsync(copy, "LocalDown"), StringComparison.Ordinal);
+        Assert.Contains("stopped the embedded AWS;", await WellAsync(copy, "LocalDown"), StringComparison.Ordinal);
         Assert.Contains("was not running", await WellAsync(copy, "LocalDown"), StringComparison.Ordinal);
         Assert.False(other.Pending(), "The other program got a connection.");
 
@@ -38,14 +38,14 @@ public sealed class LocalPortTests
         using var other = new TcpListener(IPAddress.Loopback, chosen);
         using var context = new Quorum.Pipeline.StageContext(lab.Settings, SystemClock.Instance);
 
-        // The first report comes when the port has been chosen.
+        // Occupy the port at the first progress report, which LocalUp sends after it has chosen the port.
         var takePort = new SynchronousProgress<StageProgress>(_ => other.Start());
         var outcome = await new LocalUpCommand().RunOnAsync(context, progress: takePort);
 
-        Assert.Contains($"({chosen} was taken)", outcome.Summary, StringComparison.Ordinal);
+        Assert.Contains($"(port {chosen} was in use)", outcome.Summary, StringComparison.Ordinal);
     }
 
-    /// <summary>After a restart of the machine, the file of a killed process names a process id and a port that others have now.</summary>
+    /// <summary>After a reboot, a stale pid file may contain a process id and a port that other programs now use.</summary>
     [Fact]
     public async Task ProcessIdAndPort_ThatAnotherProgramHasNow_AreNotTakenForTheEmbeddedAws()
     {
@@ -62,12 +62,12 @@ public sealed class LocalPortTests
         }
         finally
         {
-            // The clean-up kills the process that the file names.
+            // Delete the pid file, because the clean-up would otherwise kill the process listed in it, which is this test.
             File.Delete(file);
         }
     }
 
-    /// <summary>It leaves the terminal by itself, because macOS has no program <c>setsid</c>.</summary>
+    /// <summary>The embedded AWS detaches itself from the terminal, because macOS has no <c>setsid</c> program.</summary>
     [Fact]
     public async Task EmbeddedAws_AfterCtrlCAndAClosedTerminal_GoesOnInASessionOfItsOwn()
     {
@@ -82,7 +82,7 @@ public sealed class LocalPortTests
         await hangUp.WaitForExitAsync();
 
         Assert.Contains("running on", await WellAsync(copy, "LocalUp"), StringComparison.Ordinal);
-        // After the name come the state, the parent, the group and the session.
+        // In /proc/PID/stat, the process name is followed by the state, the parent, the process group and the session.
         Assert.Equal($"{pid}", File.ReadAllText($"/proc/{pid}/stat").Split(") ")[^1].Split(' ')[3]);
     }
 

@@ -69,7 +69,9 @@ public sealed class AccountTests : IClassFixture<EmptyAccount>
             });
             Assert.NotEqual(0, run.ExitCode);
             Assert.Contains(
-                "account: the credentials are of 000000000000, DeployAccount is 111111111111", run.All, StringComparison.Ordinal);
+                "account: the credentials belong to account 000000000000, but DeployAccount is 111111111111",
+                run.All,
+                StringComparison.Ordinal);
             Assert.Contains("aws sts get-caller-identity", run.All, StringComparison.Ordinal);
             Assert.DoesNotContain("--skip-rules", run.All, StringComparison.Ordinal);
         }
@@ -95,7 +97,9 @@ public sealed class AccountTests : IClassFixture<EmptyAccount>
         var before = await _account.RunAsync(["Plan"], credentials: false);
         Assert.True(before.ExitCode == 0, before.All);
         Assert.Contains("not known yet: there are no AWS credentials", before.Output, StringComparison.Ordinal);
-        Assert.Matches(@"A month costs \d+ USD in us-east-1:(?s).*Quorum's table for us-east-1 of .*no account answers", before.Output);
+        Assert.Matches(
+            @"A month costs \d+ USD in us-east-1:(?s).*Quorum's built-in table for us-east-1 as of .*no AWS account is reachable",
+            before.Output);
         File.Move(_copy.At("artifacts/plan.json"), _copy.At("base.json"), overwrite: true);
 
         var same = await _account.RunAsync(["Plan", "--since", "base.json"], credentials: false);

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Build.Tests.Documents;
 
-/// <summary>The C# samples of the pages, compiled and run as they stand.</summary>
+/// <summary>Compiles and runs the documentation's C# samples exactly as they are written.</summary>
 public sealed partial class CodeSampleTests
 {
     private const string SingleStages = "docs/your-repository.md#Take single stages";

@@ -5,8 +5,8 @@ using Microsoft.CodeAnalysis.CSharp;
 namespace Build.Tests.Documents;
 
 /// <summary>
-/// A build with other code in <c>build/</c> or <c>infra/</c>, in a copy of the repository. It links the assemblies of our own build,
-/// so it needs no packages and runs on the same version of Nuke.
+/// A build with custom code in <c>build/</c> or <c>infra/</c>, in a copy of the repository. It uses symbolic links to the assemblies of
+/// Quorum's own build, so it needs no packages and runs on the same version of Nuke.
 /// </summary>
 internal sealed class CompiledBuild
 {
@@ -17,7 +17,7 @@ internal sealed class CompiledBuild
         "System", "System.Collections.Generic", "System.IO", "System.Linq", "System.Net.Http", "System.Threading", "System.Threading.Tasks",
     ];
 
-    /// <summary>Quorum's other assemblies are no API: a team cannot compile against them.</summary>
+    /// <summary>The assemblies that a team can compile against. Quorum's other assemblies are not part of its public API.</summary>
     private static readonly string[] TeamsReferences = ["Quorum.Build.dll", "Quorum.Infra.dll", "Nuke.*.dll", "Pulumi*.dll", "Serilog.dll"];
 
     private readonly RepositoryCopy _copy;
@@ -26,7 +26,7 @@ internal sealed class CompiledBuild
     {
         _copy = copy;
 
-        // Nuke writes its schema only where it finds a project file above the program.
+        // Nuke writes its schema only if it finds a project file in one of the program's parent folders.
         copy.Write(Project, File.ReadAllText(Path.Combine(ProcessRun.Repository, Project)));
         Directory.CreateDirectory(copy.At(Output));
         foreach (var entry in Directory.EnumerateFileSystemEntries(Path.Combine(ProcessRun.Repository, Output)))
@@ -34,7 +34,7 @@ internal sealed class CompiledBuild
     }
 
     /// <summary>Compiles the text of a <c>build/Build.cs</c>. Call it before the first run.</summary>
-    /// <param name="references">Assemblies beside those that a team has.</param>
+    /// <param name="references">Assemblies to reference in addition to those that a team can use.</param>
     public void CompileBuild(string code, params string[] references)
     {
         var usings = XDocument.Load(_copy.At(Project)).Descendants("Using").SelectMany(item => item.Attribute("Include")!.Value.Split(';'));
@@ -44,14 +44,14 @@ internal sealed class CompiledBuild
     /// <summary>Compiles the text of an <c>infra/Program.cs</c>.</summary>
     public void CompileInfra(string code) => Compile("Infra", OutputKind.ConsoleApplication, [code], TeamsReferences);
 
-    /// <summary>Compiles code that sees Quorum's internals, in the place of an assembly that may do so.</summary>
+    /// <summary>Compiles code that needs Quorum's internal types, by replacing an assembly that has access to them.</summary>
     public void CompileInPlaceOf(string assembly, params string[] files)
     {
         string[] references = [.. TeamsReferences, "Quorum.Foundation.dll", "Quorum.Rollout.dll", "Quorum.Stages.dll"];
         Compile(assembly, OutputKind.DynamicallyLinkedLibrary, files, references);
     }
 
-    /// <returns>What a run that must succeed has printed.</returns>
+    /// <summary>Runs the build, asserts that it succeeds, and returns its output.</summary>
     public async Task<string> RunAsync(params string[] arguments)
     {
         var run = await TryAsync(arguments);
@@ -80,7 +80,7 @@ internal sealed class CompiledBuild
             framework.Concat(packages).Select(file => MetadataReference.CreateFromFile(file)),
             new CSharpCompilationOptions(kind, nullableContextOptions: NullableContextOptions.Enable));
 
-        // Writing through the link would overwrite our own build.
+        // Delete the symbolic link first, because writing through it would overwrite Quorum's own build.
         var target = _copy.At($"{Output}/{assembly}.dll");
         File.Delete(target);
         var result = compilation.Emit(target);

@@ -55,7 +55,7 @@ public sealed class DryRunTests(Ward ward)
         await RunAsync([.. Pinning, .. registry.Arguments]);
         var skipping = await RunAsync("Deploy", "--skip", "SmokeTestCluster");
         var rollback = await TellAsync("Rollback");
-        Assert.Contains("There is no roll to take back", rollback.All, StringComparison.Ordinal);
+        Assert.Contains("There is nothing to roll back", rollback.All, StringComparison.Ordinal);
         Assert.Contains("has no copy of", (await TellAsync("MoveIn", "--move-from", "old/prod/")).All, StringComparison.Ordinal);
         Assert.Contains("is a working member", (await TellAsync("WipeSlot", "--slot-to-wipe", "es-a1")).All, StringComparison.Ordinal);
 

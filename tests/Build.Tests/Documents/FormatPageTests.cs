@@ -12,7 +12,10 @@ using Quorum.Stack;
 
 namespace Build.Tests.Documents;
 
-/// <summary>The pages on formats name every field that the code writes, and no other. They put values in quotes.</summary>
+/// <summary>
+/// The reference pages for data formats list exactly the fields that the code writes. The pages put field names in backticks and values in
+/// quotes.
+/// </summary>
 public sealed class FormatPageTests
 {
     private const string Records = "docs/reference/records.md";
@@ -48,14 +51,14 @@ public sealed class FormatPageTests
     {
         var files = Directory.EnumerateFiles(Path.Combine(ProcessRun.Repository, "src"), "*.cs", SearchOption.AllDirectories);
 
-        // Route 53's addresses are put together in the same way.
+        // Ignore Route 53's /rrset URLs, which the code builds in the same way as SSM parameter names.
         var code = string.Concat(files.Select(File.ReadAllText)).Replace("/rrset", "", StringComparison.Ordinal);
         var inCode = Found(code, @"(?:\{(?:(?:names\.)?[pP]ath|[\w.]*[pP]arameterPath)\}|Parameter = "")/([a-z][a-z/-]*[a-z])");
         inCode.UnionWith(typeof(RecordName).GetFields().Select(field => field.GetValue(null)).OfType<string>().Select(name => name[1..]));
         var pages = new Page(Records, "docs/reference/secret-storage.md").Text;
         var described = Found(pages, "(?m)(?:`|^## )([a-z][a-z/-]*[a-z])");
 
-        // A message gives this one as an example of a team's own parameter.
+        // "https" is not one of Quorum's parameters. A message uses it as an example of a team's own parameter.
         Assert.Equal(["https"], inCode.Except(described));
         Assert.Empty(described.Where(name => name.StartsWith("roll/", StringComparison.Ordinal)).Except(inCode));
     }

@@ -2,7 +2,7 @@ using Quorum.Settings;
 
 namespace Build.Tests.Documents;
 
-/// <summary>The files that the README shows work as they stand.</summary>
+/// <summary>The sample files in the README work exactly as they are written.</summary>
 public sealed class FrontPageTests
 {
     private readonly IReadOnlyDictionary<string, string> _files = new Page("README.md").Files;

@@ -4,14 +4,14 @@ using Quorum.Workshop.Packing;
 
 namespace Build.Tests.Documents;
 
-/// <summary>The section of docs/your-repository.md that takes a new folder to GitHub.</summary>
+/// <summary>Tests the section of docs/your-repository.md that explains how to put a new repository on GitHub.</summary>
 public sealed partial class GitHubSetUpTests
 {
     private static readonly string Section = File.ReadAllText(Path.Combine(ProcessRun.Repository, "docs", "your-repository.md"))
         .Split("\n## ")
         .Single(section => section.StartsWith("Put it on GitHub", StringComparison.Ordinal));
 
-    /// <summary>A ruleset that requires a check which no job has makes every pull request wait for ever.</summary>
+    /// <summary>If a ruleset requires a status check that no job reports, every pull request is blocked forever.</summary>
     [Fact]
     public void Checks_ThatTheGuideNames_AreThoseOfATeamsPullRequest()
     {
@@ -45,7 +45,9 @@ public sealed partial class GitHubSetUpTests
         return new(name, File.ReadAllText(Path.Combine(ProcessRun.Repository, ".github", "workflows", name)));
     }
 
-    /// <summary>GitHub names a check after its job, with the value of the job's matrix in brackets.</summary>
+    /// <summary>
+    /// Returns the names of a job's status checks. GitHub uses the job's name, followed by the matrix value in parentheses.
+    /// </summary>
     private static IEnumerable<string> NamesOf(Job job)
     {
         var name = job.Body["name"].Text ?? job.Name;

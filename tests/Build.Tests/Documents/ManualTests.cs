@@ -13,7 +13,7 @@ public sealed class ManualTests
 
     private static readonly Manual OfATeam = new(Ours.Pages) { IsForTeam = true };
 
-    /// <summary>The lines that may reach a team: all but the comments of the packages' code.</summary>
+    /// <summary>All source lines that a team may see. Comments in the packages' code are excluded.</summary>
     private static IEnumerable<string> Shipped =>
         from folder in (string[])["src", "simulator", "infra", "images/elasticsearch", "workshop/Template", ".github/scripts"]
         from file in Directory.EnumerateFiles(Path.Combine(ProcessRun.Repository, folder), "*", SearchOption.AllDirectories)
@@ -80,7 +80,7 @@ public sealed class ManualTests
                     where Regex.IsMatch(shown, $@"(`|build\.sh ){name}\b|--{InputProblem.Kebab(name)}(?![\w-])")
                     select (Page: page.Name, Name: name);
 
-        // These two pages begin in a clone of Quorum, before a team has its repository.
+        // These two pages are exempt, because their first steps run in a clone of Quorum, before the team has its own repository.
         Assert.DoesNotContain(
             named, found => found is not ("your-repository" or "from-a-fork", "New" or "NewFolder" or "Pack" or "PackFolder"));
         Assert.DoesNotContain("rehearsal", OfATeam.Show(null, Width));

@@ -3,16 +3,20 @@ using Quorum.Foundation;
 
 namespace Build.Tests.Documents;
 
-/// <summary>What a page names exists: links, paths, targets and options. <see cref="CommandTests"/> reads the whole commands.</summary>
+/// <summary>
+/// Every link, path, target and option in the documentation exists. <see cref="CommandTests"/> checks the complete commands.
+/// </summary>
 public sealed class PageNameTests
 {
-    /// <summary>What a run or a team makes, and what lies elsewhere: in the image's folder, in a bucket, in SSM, in CloudWatch.</summary>
+    /// <summary>
+    /// Matches paths that a run or a team creates, and paths that refer to the image's folder, a bucket, SSM or CloudWatch.
+    /// </summary>
     private const string NotInTheRepository = @"^(artifacts|cluster|config|\.nuke/temp|images/kibana|state|moved|keystore|ilm|roles|ingest"
         + @"|component-templates|index-templates|slm|synonyms|scripts|CLUSTER)/|\.lock\.json$|^\.nuke/parameters\.(second|restored)\.json$"
         + @"|^\.nuke/packages$|^((container|policy|settings(\.prod)?)\.json|(users(\.prod)?|ops-search-deploy|filebeat|prometheus)\.yml)$"
         + @"|^(hello\.cs|Hello\.java|NAME\.txt|month\.production\.json)$|elasticsearch\.staging\.yml$|/heap\.options$";
 
-    /// <summary>The changelog tells of things that are gone.</summary>
+    /// <summary>All pages except the changelog, which mentions things that no longer exist.</summary>
     private static readonly Page[] Pages = [.. Page.All.Where(page => page.Name != "CHANGELOG.md")];
 
     private static readonly string[] Files = [.. FilesBelow(ProcessRun.Repository)];
@@ -38,7 +42,9 @@ public sealed class PageNameTests
                 : Files.Any(file => Path.GetFileName(file) == path));
     }
 
-    /// <summary>A word like <c>RestoreData</c> is a target, a parameter, or a name that the code still has.</summary>
+    /// <summary>
+    /// A word such as <c>RestoreData</c> on a page must be a target, a parameter, or another name that exists in the code.
+    /// </summary>
     [Fact]
     public void Targets_OfAllPages_Exist()
     {
@@ -75,7 +81,7 @@ public sealed class PageNameTests
         return link.Split('#') is not [_, var anchor] || Found(new Page(file), @"(?m)^#+ (.*)$").Select(Anchor).Contains(anchor);
     }
 
-    /// <summary>As GitHub makes it.</summary>
+    /// <summary>Returns the anchor that GitHub generates for a heading.</summary>
     private static string Anchor(string heading) => Regex.Replace(heading.ToLowerInvariant(), @"[^\w -]", "").Replace(' ', '-');
 
     private static IEnumerable<string> FilesBelow(string folder) => Directory.GetFiles(folder).Concat(

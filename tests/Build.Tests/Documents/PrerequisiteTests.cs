@@ -2,12 +2,12 @@ using System.Text.RegularExpressions;
 
 namespace Build.Tests.Documents;
 
-/// <summary>The pages name what a reader must have before they are of use.</summary>
+/// <summary>The pages list the tools and permissions that a reader needs to follow them.</summary>
 public sealed class PrerequisiteTests
 {
     private const string Guide = "docs/getting-to-aws.md";
 
-    /// <summary>What the shell, or the checkout, brings.</summary>
+    /// <summary>Commands that need no installation, because the shell or the checkout provides them.</summary>
     private static readonly string[] AlwaysThere = ["eval"];
 
     [Fact]

@@ -4,10 +4,10 @@ using Quorum.Input.Settings;
 
 namespace Build.Tests.Documents;
 
-/// <summary>The advice in the product's messages, found in its sources and read as the build reads a command line.</summary>
+/// <summary>Extracts the commands that Quorum's messages recommend from the source code, and checks that the build accepts them.</summary>
 public sealed partial class PrintedCommandTests
 {
-    /// <summary>Without the lines that only comment.</summary>
+    /// <summary>The product's source files, without comment lines.</summary>
     private static readonly (string File, string Code)[] Sources =
     [
         .. from file in Directory.EnumerateFiles(Path.Combine(ProcessRun.Repository, "src"), "*.cs", SearchOption.AllDirectories)
@@ -39,13 +39,16 @@ public sealed partial class PrintedCommandTests
             var input = Given.Read(arguments);
             Assert.Empty(input.Problems);
             Assert.NotEmpty(input.Targets);
-            // Only a command that names another profile means another cluster.
+            // A recommended command must apply to the same cluster, unless it specifies another profile.
             Assert.Equal(input.Profile == profile, input.Text("ClusterName") == "other");
             if (profile != "local") Assert.Equal(profile, input.Profile);
         });
     }
 
-    /// <summary>Such a text would get no profile. The manual is the same for all clusters, and public constants cannot change.</summary>
+    /// <summary>
+    /// A command that is hard-coded in a message would be printed without the user's profile. Docs commands are exempt because they need no
+    /// profile, and public constants because they cannot change.
+    /// </summary>
     [Fact]
     public void Sources_OfTheProduct_WriteNoCommandAsText()
     {
@@ -54,7 +57,8 @@ public sealed partial class PrintedCommandTests
                       where Written().IsMatch(line) && !line.Contains("public const") && !line.Contains(".Description(")
                       select source.File;
 
-        // Quorum.Infra knows no run, and NextCommand reads the texts of other programs.
+        // Two files are exempt: the validator in Quorum.Infra has no access to the current run, and NextCommand parses the output of other
+        // programs.
         Assert.Equal(["InfraConfigValidator.cs"], written.Distinct().Except(["NextCommand.cs"]));
     }
 
@@ -68,7 +72,9 @@ public sealed partial class PrintedCommandTests
         Assert.Equal("xx-north-9", settings.Region);
     }
 
-    /// <summary>The advice that a piece of code makes, with a sample for what is known only at run time.</summary>
+    /// <summary>
+    /// Returns the advice that a source expression creates, with sample values for anything that is known only at run time.
+    /// </summary>
     private static Advice Read(Match mention)
     {
         var (name, arguments) = (mention.Groups["name"].Value, mention.Groups["arguments"].Value.Split(", "));

@@ -5,7 +5,7 @@ using Quorum.Settings;
 
 namespace Build.Tests.Documents;
 
-/// <summary>What an editor underlines in a parameters file.</summary>
+/// <summary>Tests the JSON schema that editors use to underline errors in a parameters file.</summary>
 public sealed class SchemaTests
 {
     private static readonly JsonSchema Schema = JsonSchema.FromText(GivenSettings.Schema(Given.Build));

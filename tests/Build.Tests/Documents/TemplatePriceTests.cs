@@ -10,7 +10,7 @@ using Quorum.Workshop.Packing;
 
 namespace Build.Tests.Documents;
 
-/// <summary>What a newcomer's two profiles cost, against AWS's published prices for 730 hours in us-east-1.</summary>
+/// <summary>Compares the monthly cost of the template's two profiles with AWS's published prices for 730 hours in us-east-1.</summary>
 public sealed class TemplatePriceTests
 {
     private const int Hours = 730, RootGiB = 30, ReadmeStep = 10;
@@ -44,7 +44,7 @@ public sealed class TemplatePriceTests
         Assert.InRange(decimal.Parse(said, CultureInfo.InvariantCulture), total - ReadmeStep, total + ReadmeStep);
     }
 
-    /// <summary>The dashboard looks for every metric that the slots report.</summary>
+    /// <summary>Returns the dashboard's search expressions, which cover every metric that the slots report.</summary>
     private static IEnumerable<string> Searches(ResourceGraph graph) => Regex
         .Matches(
             JsonNode.Parse(graph.OfType("aws:cloudwatch/dashboard:Dashboard").Single().Text("dashboardBody")!)!.ToString(),

@@ -72,7 +72,8 @@ public sealed class LeakTests
                 "Connect", "--cluster-access", "ssm", "--connect-port", $"{RepositoryCopy.FreePort()}", "--local-port", $"{port}",
             ];
             said.Add(
-                await copy.RunWithAsync(environment, [.. connect, .. Small], ("Ctrl+C ends it.", pid => AskAsync(pid, copy, planted))));
+                await copy.RunWithAsync(
+                    environment, [.. connect, .. Small], ("Press Ctrl+C to disconnect.", pid => AskAsync(pid, copy, planted))));
             Assert.Contains("curl -K ", said[^1].Output, StringComparison.Ordinal);
         }
         AssertNone(planted, said, copy.At("artifacts"), copy.At(".nuke"), runner.Path);
