@@ -4,11 +4,11 @@ namespace Infra.Tests;
 
 internal static class Examples
 {
-    /// <summary>For the texts that have a default and no example.</summary>
+    /// <summary>Non-default values for the string options that have a default but no example.</summary>
     private static readonly Dictionary<string, string> OtherValues =
         new() { ["bastionInstanceType"] = "t3.small", ["instanceType"] = "m6i.xlarge", ["natGateways"] = "one" };
 
-    /// <summary>Sets a key to its declared example, or a switch to true, and so the keys that it needs.</summary>
+    /// <summary>Sets a key to its declared example, or to true if it is a switch. Also sets the keys that it depends on.</summary>
     public static InfraConfig WithExample(this InfraConfig config, InfraConfigKey key)
     {
         var example = (key.Option.Example ?? "true").Replace("123456789012", config.AccountId).Replace("eu-central-1", config.Region);

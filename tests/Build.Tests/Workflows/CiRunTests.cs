@@ -1,6 +1,6 @@
 namespace Build.Tests.Workflows;
 
-/// <summary>The real <c>.ci/run</c>, with scripts in the place of what it starts.</summary>
+/// <summary>Runs the real <c>.ci/run</c>, with stub scripts in place of the programs that it starts.</summary>
 public sealed class CiRunTests
 {
     private const string Analyzers = ".github/scripts/enable-analyzers.sh";
@@ -46,7 +46,7 @@ public sealed class CiRunTests
 
         var played = run.Lines.Where(line => line.StartsWith("ran ", StringComparison.Ordinal)).Select(line => line[4..]).ToList();
         Assert.NotEmpty(played);
-        // The played folder is no clone, so its formatting is not checked.
+        // The test folder is not a git clone, so .ci/run skips the formatting check.
         Assert.Equal(CommandsOf(workflow).Except(["TestFormat"]).Order(), played.Order());
     }
 
@@ -60,7 +60,7 @@ public sealed class CiRunTests
         Assert.Contains($"run: {Analyzers}", File.ReadAllText(Path.Combine(ProcessRun.Repository, ".github", "workflows", "ci.yml")));
     }
 
-    /// <summary>Returns what a workflow runs, with each part of a job by itself.</summary>
+    /// <summary>Returns the build commands that a workflow runs, with one entry for each part of a job's matrix.</summary>
     private static IEnumerable<string> CommandsOf(string workflow)
     {
         const string build = "exec ./build.sh ";

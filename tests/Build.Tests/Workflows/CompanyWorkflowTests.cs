@@ -3,7 +3,9 @@ using Quorum.Workshop.Packing;
 
 namespace Build.Tests.Workflows;
 
-/// <summary>Follows a team's workflows to every job that they call. GitHub's own evaluator says where each one runs.</summary>
+/// <summary>
+/// Checks every job that a team's workflows call. GitHub's own expression evaluator determines which runner each job uses.
+/// </summary>
 public sealed class CompanyWorkflowTests
 {
     private const string Secret = "DOCKER_AUTH_CONFIG", Passed = "${{ secrets.DOCKER_AUTH_CONFIG }}";

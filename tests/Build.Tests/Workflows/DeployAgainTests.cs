@@ -1,6 +1,9 @@
 namespace Build.Tests.Workflows;
 
-/// <summary>A deployment that has run out of its job's time goes on in a new run, unless that would pass a gate or another run.</summary>
+/// <summary>
+/// A deployment that reaches its job's time limit resumes in a new workflow run, unless doing so would bypass a manual start of production
+/// or overtake a newer run.
+/// </summary>
 public sealed class DeployAgainTests
 {
     private const string Commit = "0123456789abcdef0123456789abcdef01234567", Start = "gh workflow run ops-deploy.yml --ref main";

@@ -1,6 +1,6 @@
 namespace Build.Tests.Workflows;
 
-/// <summary>The scripts that check what people give to a workflow: its inputs, and the variables of its environment.</summary>
+/// <summary>Tests the scripts that validate a workflow's inputs and the variables of its GitHub environment.</summary>
 public sealed class InputScriptTests : IDisposable
 {
     private const string Role = "arn:aws:iam::111122223333:role/deploy";

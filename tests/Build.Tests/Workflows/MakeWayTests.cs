@@ -1,6 +1,6 @@
 namespace Build.Tests.Workflows;
 
-/// <summary>A run that nobody approves keeps neither the fix nor the way back out of production.</summary>
+/// <summary>An older run that is still waiting for approval must not block a fix or a rollback from reaching production.</summary>
 public sealed class MakeWayTests
 {
     private const string FakeGh = """

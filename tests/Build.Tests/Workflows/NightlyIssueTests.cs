@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 
 namespace Build.Tests.Workflows;
 
-/// <summary>What <c>nightly-issue.sh</c> does with the issues after each kind of night.</summary>
+/// <summary>Tests how <c>nightly-issue.sh</c> opens, updates and closes GitHub issues for each result of the nightly checks.</summary>
 [Trait(Tier.Name, Tier.Ci)]
 public sealed class NightlyIssueTests
 {
@@ -90,7 +90,7 @@ public sealed class NightlyIssueTests
     }
 
     /// <param name="open">The title of the open issue, which has the number 7.</param>
-    /// <returns>The calls that change an issue, without <c>gh issue</c>.</returns>
+    /// <returns>The calls that changed an issue, without the leading <c>gh issue</c>.</returns>
     private static async Task<string[]> NightAsync(
         JsonObject smoke, JsonObject restore, string open, (string Visibility, int IdleDays)? repository = null)
     {

@@ -4,7 +4,9 @@ using Quorum.Build.Engine;
 
 namespace Build.Tests.Workflows;
 
-/// <summary>A team may have used any name that Quorum took only after its first packages.</summary>
+/// <summary>
+/// A team's own targets and parameters must keep working when a later Quorum release adds a target or parameter of the same name.
+/// </summary>
 public sealed class OwnNamesTests
 {
     private const string FirstPackages = "3a2204c";
@@ -16,7 +18,8 @@ public sealed class OwnNamesTests
         var inInterfaces = interfaces.SelectMany(type => BuildMembers.ShapeOf(type).Targets);
         var later = await LaterNamesAsync();
 
-        // Shipper was released there, and OwnTargets makes up for that. Any other belongs in the class QuorumBuild.
+        // Shipper was already released in an interface, so OwnTargets has a workaround for it. Declare all other new targets in the class
+        // QuorumBuild.
         Assert.Equal([nameof(IApplications.Shipper)], inInterfaces.Intersect(later.Targets));
     }
 
@@ -80,7 +83,7 @@ public sealed class OwnNamesTests
 
         AssertPrinted(run, names.Select(name => $"{name} is {ValueOf(name)}"));
 
-        // Quorum reads its settings from the same values, so these must suit both.
+        // Quorum reads the same parameters as the team's build, so the values must also be valid for Quorum.
         static string ValueOf(string name) => name switch
         {
             nameof(IClusterParameters.SessionPlugin) => "none",

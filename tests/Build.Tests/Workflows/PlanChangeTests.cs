@@ -1,8 +1,8 @@
 namespace Build.Tests.Workflows;
 
 /// <summary>
-/// Which plans <c>plan-change.sh</c> makes of a history. Each commit has a build that writes down how it is called,
-/// and that fails if its profile has a typo.
+/// Tests which commits <c>plan-change.sh</c> plans and compares. Each commit has a fake build that records how it is called, and fails if
+/// the commit's profile has a typo.
 /// </summary>
 public sealed class PlanChangeTests : IDisposable
 {
@@ -64,7 +64,8 @@ public sealed class PlanChangeTests : IDisposable
         Assert.Contains("::notice title=Compared with nothing::", run.Output, StringComparison.Ordinal);
     }
 
-    /// <param name="profiles">The profile of each commit, or null for one without a cluster. The last is the change.</param>
+    /// <param name="profiles">The profile of each commit, or null for a commit without a cluster. The last commit is the proposed
+    /// change.</param>
     private async Task<ProcessResult> PlayAsync(params string?[] profiles)
     {
         var work = _folder.At("work");

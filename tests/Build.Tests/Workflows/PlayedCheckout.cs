@@ -2,10 +2,10 @@ using System.Text.Json.Nodes;
 
 namespace Build.Tests.Workflows;
 
-/// <summary>actions/checkout: the repository, ref and depth that it is asked for, in the folder that it is asked for.</summary>
+/// <summary>Simulates actions/checkout, including its repository, ref, fetch-depth and path inputs.</summary>
 internal static class PlayedCheckout
 {
-    /// <summary>The repository whose workflows are played.</summary>
+    /// <summary>The repository whose workflows the tests run.</summary>
     public const string Own = "octo/quorum";
 
     private const string Script = """
@@ -14,15 +14,15 @@ internal static class PlayedCheckout
         if [ "$3" != 0 ] && oldest=$(git rev-parse -q --verify "HEAD~$(($3 - 1))"); then echo "$oldest" >.git/shallow; fi
         """;
 
-    /// <summary>Where the played GitHub keeps a repository.</summary>
+    /// <summary>Returns the folder in which the simulated GitHub stores a repository.</summary>
     public static string Bare(string outside, string repository) => Path.Combine(outside, "github", repository);
 
-    /// <returns>The problem; empty when there is none.</returns>
+    /// <returns>An error message, or an empty string on success.</returns>
     public static async Task<string> RunAsync(string outside, string workspace, JsonObject with)
     {
         var folder = Path.GetFullPath(Input("path", "."), workspace);
         if (!$"{folder}/".StartsWith($"{workspace}/", StringComparison.Ordinal)) return $"{folder} is outside the workspace";
-        // An earlier checkout below the folder goes too.
+        // Deleting the target folder also removes any earlier checkout in one of its subfolders.
         if (Directory.Exists(folder)) Directory.Delete(folder, recursive: true);
         Directory.CreateDirectory(folder);
         string[] arguments = ["-ec", Script, "-", Bare(outside, Input("repository", Own)), Input("ref", "main"), Input("fetch-depth", "1")];

@@ -7,16 +7,19 @@ using Quorum.Rollout;
 
 namespace Build.Tests.Workflows;
 
-/// <summary>A team that updates Quorum: its own code and files, and the cluster that a release has stored.</summary>
+/// <summary>Runs the current Quorum on a team's code, files and cluster state that were saved from an earlier release.</summary>
 public sealed class ReleasedStateTests
 {
     private const string Index = "shop-books";
     private const int Books = 20;
 
-    /// <summary>It had no team's repository. <see cref="TakeOverTests"/> opens its state.</summary>
+    /// <summary>The first release, which had no team repositories. <see cref="TakeOverTests"/> covers its saved state.</summary>
     private const string FirstRelease = "4be3468";
 
-    /// <summary>Its cluster has a fallback instance type, so the first deployment must replace the Spot instances.</summary>
+    /// <summary>
+    /// The release whose saved cluster runs on Spot instances, because it has a fallback instance type. The first deployment must replace
+    /// these instances.
+    /// </summary>
     private const string ReleaseOnSpot = "24e674f2";
 
     private static readonly string Folder = Path.Combine(ProcessRun.Repository, "tests", "cases", "released");
@@ -102,7 +105,7 @@ public sealed class ReleasedStateTests
         var build = await OpenAsync(lab, ReleaseOnSpot, "rolled-back.tgz");
         await File.AppendAllTextAsync(lab.ConfigPath, "\nindices.memory.index_buffer_size: 40%\n");
 
-        // The comment changes the image, as a newer entry point would.
+        // Append a comment to the Dockerfile to change the image, as a newer Quorum entry point would.
         await File.AppendAllTextAsync(lab.At("images/elasticsearch/Dockerfile"), "# Ask the search team first.\n");
         await build.RunAsync("LocalUp");
         await lab.UntilAsync(Lab.IsWhole);
@@ -116,8 +119,8 @@ public sealed class ReleasedStateTests
         Assert.Equal(Books, await (await lab.ClientAsync()).CountAsync(Index, default));
     }
 
-    /// <param name="ownCode">Follows the text of the team's <c>Build.cs</c>.</param>
-    /// <returns>The team's build, in a checkout that has the state.</returns>
+    /// <param name="ownCode">Code to append to the team's <c>Build.cs</c>.</param>
+    /// <returns>The team's build, in a checkout that contains the release's saved state.</returns>
     internal static async Task<CompiledBuild> OpenAsync(Lab lab, string release, string state, string ownCode = "")
     {
         using var team = new TemporaryFolder();
@@ -138,7 +141,9 @@ public sealed class ReleasedStateTests
         await TarFile.ExtractToDirectoryAsync(archive, folder, overwriteFiles: false);
     }
 
-    /// <summary>All that describes the team's cluster. Only the way to the embedded AWS stays the test's.</summary>
+    /// <summary>
+    /// Copies all files that describe the team's cluster, but keeps the test's settings for connecting to the embedded AWS.
+    /// </summary>
     private static void TakeFiles(TemporaryFolder team, RepositoryCopy copy)
     {
         var files = Directory.GetFiles(team.At("images"), "*", SearchOption.AllDirectories)

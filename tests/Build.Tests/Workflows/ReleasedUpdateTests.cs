@@ -8,7 +8,7 @@ using Quorum.Workshop.Packing;
 
 namespace Build.Tests.Workflows;
 
-/// <summary><c>./build.sh Update</c> in the repositories that the releases made.</summary>
+/// <summary>Runs <c>./build.sh Update</c> in team repositories that earlier releases created.</summary>
 public sealed class ReleasedUpdateTests : IDisposable
 {
     private const string Deploy = "team/.github/workflows/deploy.yml", FirstWorkflows = "first-workflows.lock.json";
@@ -27,7 +27,7 @@ public sealed class ReleasedUpdateTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    /// <summary>The law: no line of a new repository's workflows is missing from an updated one.</summary>
+    /// <summary>After an update, a repository's workflows must contain every line that a new repository's workflows have.</summary>
     [Theory]
     [InlineData("3a2204c", "1.0.0")]
     [InlineData("5d55f744", "1.1.0")]
@@ -51,7 +51,10 @@ public sealed class ReleasedUpdateTests : IDisposable
         Assert.Empty(update.Run(dryRun: false).Next);
     }
 
-    /// <summary>Teams also make repositories from a clone between two releases. This one's lock file had no workflows yet.</summary>
+    /// <summary>
+    /// Teams also create repositories from unreleased commits of Quorum. At the commit used here, the template's lock file did not yet
+    /// include the workflows.
+    /// </summary>
     [Fact]
     [Trait(Tier.Name, Tier.Scheduled)]
     public async Task Repository_FromACloneAfterTheLastRelease_GetsTodaysWorkflows()
@@ -103,10 +106,13 @@ public sealed class ReleasedUpdateTests : IDisposable
         Assert.Equal(text.ReplaceLineEndings("\r\n"), text);
     }
 
-    /// <summary>GitHub would refuse the first file for its marks, and the second for inputs that the tag does not have.</summary>
+    /// <summary>
+    /// Applying Quorum's changes would make the workflow invalid: in the first case because of conflict markers, and in the second because
+    /// the pinned tag lacks the new inputs.
+    /// </summary>
     [Theory]
     [InlineData("inputs.refresh-instances == true", "true", "Resolve the marked lines in .github/workflows/deploy.yml.merge")]
-    [InlineData("@7851ba21cb4a908dca6f9dad0795e1fbb8400c41", "@v1.2.0", "They are in .github/workflows/deploy.yml.merge")]
+    [InlineData("@7851ba21cb4a908dca6f9dad0795e1fbb8400c41", "@v1.2.0", "replace it with .github/workflows/deploy.yml.merge")]
     public void Workflow_ThatCannotTakeQuorumsChanges_StaysValidAndIsWarnedOfEachTime(string written, string own, string said)
     {
         var update = Unpacked("7851ba21");
@@ -132,7 +138,7 @@ public sealed class ReleasedUpdateTests : IDisposable
         Assert.Contains("    if: success()\n", production);
         Assert.DoesNotContain("PRODUCTION_BY_HAND", production);
         Assert.All(outcomes, outcome => Assert.Matches(
-            "PRODUCTION_BY_HAND does not hold back the job production .* if: vars", Assert.Single(outcome.Facts).Value));
+            "PRODUCTION_BY_HAND has no effect on the job production .* if: vars", Assert.Single(outcome.Facts).Value));
     }
 
     [Fact]
@@ -152,12 +158,16 @@ public sealed class ReleasedUpdateTests : IDisposable
     public void Changelog_OfThisVersion_BeginsWithIt() =>
         Assert.Equal(Present, Regex.Match(Changelog.Packaged.Text, @"(?m)(?<=^## )[0-9.]+").Value);
 
-    /// <summary>Update tells nothing to a team that has the present version, so a release's number cannot be used again.</summary>
+    /// <summary>
+    /// A released version number must not be reused, because Update shows no upgrade steps to a team that already has that version.
+    /// </summary>
     [Fact]
     public void Version_OfTheSources_IsAboveEveryRelease() => Assert.True(
         Version.Parse(Present) > NewestRelease(), $"{Present} is released. Raise VersionPrefix, and give the changelog a section for it.");
 
-    /// <summary>A team that has passed a release is never told its steps again, so a step that is added there reaches nobody.</summary>
+    /// <summary>
+    /// Update shows a release's upgrade steps only once, so teams that have already updated would never see a step that is added later.
+    /// </summary>
     [Fact]
     public void Steps_OfAReleasedVersion_StayAsTheyWereReleased()
     {
@@ -183,14 +193,14 @@ public sealed class ReleasedUpdateTests : IDisposable
         Assert.All(workflows, file => Assert.Equal(WithoutComments(file.Text), WithoutComments(File.ReadAllText(_folder.At(file.Path)))));
     }
 
-    /// <summary>Returns a template's workflows as they stand in the team's repository.</summary>
+    /// <summary>Returns a template's workflows as they appear in the team's repository, with the placeholders filled in.</summary>
     private static IEnumerable<(string Path, string Text)> WorkflowsOf(SortedDictionary<string, string> template, string commit) =>
         from file in template
         where TemplateLock.IsWorkflow(file.Key)
         select ($"team/{file.Key}", file.Value.Replace("{{repository}}", TemplateLock.NoRepository).Replace("{{commit}}", commit));
 
     private static IEnumerable<string> ReleasesIn(IEnumerable<string> steps) => steps
-        .SelectMany(step => Regex.Matches(step, "(?<=^once, for )[0-9.]+"))
+        .SelectMany(step => Regex.Matches(step, "(?<=^one-time step: for )[0-9.]+"))
         .Select(release => release.Value)
         .Distinct();
 

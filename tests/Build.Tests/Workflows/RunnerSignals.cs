@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace Build.Tests.Workflows;
 
-/// <summary>How GitHub's runner cancels a step: it signals the step's shell, and none of its children.</summary>
+/// <summary>Cancels a step as GitHub's runner does, by sending signals to the step's shell but not to its child processes.</summary>
 internal static class RunnerSignals
 {
     private static readonly (string Signal, TimeSpan Wait)[] Signals =

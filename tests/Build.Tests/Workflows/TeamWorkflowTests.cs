@@ -4,13 +4,13 @@ using Quorum.Workshop.Packing;
 
 namespace Build.Tests.Workflows;
 
-/// <summary>The workflows that <c>dotnet new quorum</c> writes, played in a repository that has none of Quorum's code.</summary>
+/// <summary>Runs the workflows that <c>dotnet new quorum</c> generates, in a repository that has none of Quorum's code.</summary>
 [Trait(Tier.Name, Tier.Scheduled)]
 public sealed class TeamWorkflowTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();
 
-    /// <summary>Both were committed on Windows: build.sh has no execute bit.</summary>
+    /// <summary>In both cases, build.sh has no execute bit, as if it had been committed on Windows.</summary>
     [Theory]
     [InlineData("", "")]
     [InlineData("ops/search/", "ops-search-")]
@@ -74,7 +74,7 @@ public sealed class TeamWorkflowTests : IDisposable
             job => Assert.Matches(@"^our/fork/\.github/workflows/[a-z-]+\.yml@def$", job.Body["uses"].Text));
     }
 
-    /// <summary>Also when it has a Nuke build or an image for something else.</summary>
+    /// <summary>A calling repository does not count as having a cluster just because it has an unrelated Nuke build or image.</summary>
     [Theory]
     [InlineData(".nuke/parameters.prod.json")]
     [InlineData("images/elasticsearch/Dockerfile")]
@@ -123,7 +123,7 @@ public sealed class TeamWorkflowTests : IDisposable
         return (await SharedCheckout.GitAsync(await shared.Origin, "rev-parse", "main")).Trim();
     }
 
-    /// <returns>The commands that the build was given.</returns>
+    /// <returns>The build commands that the workflow ran.</returns>
     private static async Task<IEnumerable<string>> PlayAsync(PlayedRepository repository, string workflow, string cluster)
     {
         var jobs = await repository.PlayAsync(workflow);
@@ -141,7 +141,8 @@ public sealed class TeamWorkflowTests : IDisposable
         {
             string[] arguments = ["new", .. command, "--debug:custom-hive", _folder.At("hive")];
             var start = ProcessRun.Start(ProcessRun.OnPath("dotnet")!, _folder.Path, arguments, null);
-            // On a busy machine, dotnet new can fail on a lock of its own packages.json. Nobody else uses this hive.
+            // On a busy machine, dotnet new can fail because its own packages.json is locked. Disabling file locking is safe, because only
+            // this test uses this template folder.
             start.Environment["DOTNET_SYSTEM_IO_DISABLEFILELOCKING"] = "1";
             var run = await ProcessRun.RunAsync(start);
             Assert.True(run.ExitCode == 0, run.All);

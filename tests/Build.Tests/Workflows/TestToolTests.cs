@@ -2,12 +2,14 @@ using System.Text.RegularExpressions;
 
 namespace Build.Tests.Workflows;
 
-/// <summary>A test that misses its tool is skipped, and the run stays green. So ci.yml must bring every such tool.</summary>
+/// <summary>
+/// ci.yml must install every tool that the tests need, because a test whose tool is missing is skipped without failing the run.
+/// </summary>
 public sealed partial class TestToolTests
 {
     private const string Script = ".github/scripts/install-test-tools.sh";
 
-    /// <summary>From the list of installed software of ubuntu-24.04, in the repository actions/runner-images.</summary>
+    /// <summary>The tools that are preinstalled on ubuntu-24.04, according to the repository actions/runner-images.</summary>
     private static readonly string[] OnTheRunner =
         ["aws", "bash", "flock", "git", "javac", "jq", "node", "openssl", "pwsh", "python3", "shellcheck", "skopeo"];
 

@@ -4,7 +4,7 @@ using Quorum.Workshop.Packing;
 
 namespace Build.Tests.Workflows;
 
-/// <summary><c>./build.sh Update</c> in a repository of the first template, with today's files as the packages'.</summary>
+/// <summary>Runs <c>./build.sh Update</c> to update a repository from the first version of the template to the current files.</summary>
 public sealed class UpdateTests : IDisposable
 {
     private const string Makers = "makers/quorum", Deploy = ".github/workflows/deploy.yml";
@@ -120,7 +120,7 @@ public sealed class UpdateTests : IDisposable
         await SharedCheckout.GitAsync(_folder.At("top"), "init", "-q");
         var others = Read(Deploy).Replace(NewCommit, OldCommit).Replace("with:\n", "with:\n      folder: ops/logs\n");
         var othersFile = _folder.Write($"top/{Deploy}", others);
-        Assert.Contains("workflows of a subfolder", Reminder());
+        Assert.Contains("workflows in a subfolder", Reminder());
 
         _update.Run(dryRun: false);
 

@@ -1,6 +1,6 @@
 namespace Build.Tests.Workflows;
 
-/// <summary>The weekly workflow in a repository that nobody pushes to.</summary>
+/// <summary>Tests that the weekly workflow starts the deployments that are due in a repository that nobody pushes to.</summary>
 public sealed class WeeklyDeploymentTests
 {
     private const string Start = "gh workflow run deploy.yml --ref main";

@@ -9,7 +9,9 @@ using Quorum.Stack.Graph;
 
 namespace Infra.Tests.Automation;
 
-/// <summary>After a run has died, the stack adopts what that run made, and nothing that only looks like it.</summary>
+/// <summary>
+/// After a run is killed, the stack adopts the resources that the run created, but no other resources that merely resemble them.
+/// </summary>
 public sealed class AdoptionTests
 {
     private const string Role = "aws:iam/role:Role";
@@ -49,7 +51,7 @@ public sealed class AdoptionTests
     {
         var state = Killed("aws:ec2/securityGroup:SecurityGroup", Tags);
 
-        Assert.Contains("the account has sg-1, but it is half made", await RefusalAsync(state, LettingOut("-1")));
+        Assert.Contains("the account has sg-1, but it was only partly created", await RefusalAsync(state, LettingOut("-1")));
         Assert.Equal(["sg-1"], await AdoptedAsync(state, LettingOut("tcp")));
 
         static string LettingOut(string protocol) => Ec2(
@@ -103,7 +105,7 @@ public sealed class AdoptionTests
         var state = Killed(Balancer, "'name':'books'");
 
         Assert.Empty(await AdoptedAsync(state, "<Error><Code>LoadBalancerNotFound</Code></Error>"));
-        Assert.Contains("AWS could not be asked", await RefusalAsync(state, "<Error><Code>AccessDenied</Code></Error>"));
+        Assert.Contains("could not be looked up in AWS", await RefusalAsync(state, "<Error><Code>AccessDenied</Code></Error>"));
     }
 
     [Theory]
@@ -154,7 +156,7 @@ public sealed class AdoptionTests
 
     [Fact]
     public async Task Key_WhileKmsThrottles_DoesNotCountAsNeverMade() => Assert.Contains(
-        "AWS could not be asked",
+        "could not be looked up in AWS",
         await RefusalAsync(Killed(AwsTypes.Key, KeyInputs), "{'Keys':[{'KeyId':'own'}]}", "{'__type':'ThrottlingException'}"));
 
     [Theory]

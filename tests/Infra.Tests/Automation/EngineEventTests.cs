@@ -4,7 +4,9 @@ using Pulumi.Automation.Events;
 
 namespace Infra.Tests.Automation;
 
-/// <summary>These tests run with both Pulumi.Automation and its stand-in, so the two must read events alike.</summary>
+/// <summary>
+/// These tests run with both Pulumi.Automation and its stand-in, to verify that both parse engine events in the same way.
+/// </summary>
 [UnsupportedOSPlatform("windows")]
 public sealed class EngineEventTests : PulumiTest
 {

@@ -263,7 +263,7 @@ public sealed class PulumiProvisionerTests : PulumiTest
         Environment.SetEnvironmentVariable(name, null);
         var error = await Assert.ThrowsAnyAsync<StageException>(() => RunAsync("stateBackend=s3://state"));
         Environment.SetEnvironmentVariable(name, before);
-        Assert.Matches($"(?s)workflows pass no passphrase.*secretsProvider=.*{name}", error.WayOut);
+        Assert.Matches($"(?s)set \"secretsProvider\": .*workflows pass no passphrase.*{name}", error.WayOut);
     }
 
     [Theory]

@@ -15,7 +15,10 @@ using Task = System.Threading.Tasks.Task;
 
 namespace Infra.Tests.Automation;
 
-/// <summary>The stages, with a scripted Pulumi and a scripted account. The stack is the recorded one, after its first update.</summary>
+/// <summary>
+/// Base class for tests that run the stages against a fake Pulumi CLI and a fake AWS account. The initial state was recorded from a real
+/// stack after its first update.
+/// </summary>
 [UnsupportedOSPlatform("windows")]
 [Collection("PATH")]
 public abstract class PulumiTest : IDisposable
@@ -32,15 +35,15 @@ public abstract class PulumiTest : IDisposable
         Region = Recorded.Region,
     };
 
-    /// <summary>What the account has of the cluster: services, instances, volumes or nothing.</summary>
+    /// <summary>Which of the cluster's resources exist in the account: "services", "instances", "volumes" or "nothing".</summary>
     private protected string InTheAccount { get; set; } = "nothing";
 
     private protected bool HoldsClusterLock { get; set; } = true;
 
-    /// <summary>Every value of the stack's record, with the newest last.</summary>
+    /// <summary>Every value that was written to the stack's record in SSM, with the newest last.</summary>
     private protected List<string> Records { get; } = ["null"];
 
-    /// <summary>Answers a request without an SDK. It gets the method, the path and the body.</summary>
+    /// <summary>Returns the response to a raw HTTP request to AWS, given the request's method, path and body.</summary>
     private protected Func<string, string> Wire { get; set; } = asked => throw new InvalidOperationException(asked);
 
     private protected ProvisionStage Stage => new() { Clients = Clients };

@@ -4,17 +4,22 @@ using System.Text.Json.Nodes;
 
 namespace Infra.Tests.Automation;
 
-/// <summary>What Pulumi 3.259 answered in the life of one stack. tests/cases/README.md lists the numbers.</summary>
+/// <summary>
+/// Responses recorded from Pulumi 3.259 over the lifetime of one stack. tests/cases/README.md lists the recordings by number.
+/// </summary>
 internal static class Recorded
 {
     public const string Cluster = "quorum-staging", Account = "123456789012", Region = "eu-central-1";
 
     private static readonly Dictionary<string, string> Files = Unpack();
 
-    /// <param name="part">One of exit, stderr, events and state.</param>
+    /// <param name="part">The part of the recording to return: "exit", "stderr", "events" or "state".</param>
     public static string Text(int number, string part) => Files.GetValueOrDefault($"{number:00}.{part}", "");
 
-    /// <summary>Returns the steps of one kind of event, each as its operation, its resource's name, and the states that it has.</summary>
+    /// <summary>
+    /// Returns the steps in the events of one kind. Each entry has the operation, the resource's name, and which of the old and new states
+    /// are present.
+    /// </summary>
     public static IEnumerable<string> Steps(int number, string kind) =>
         from line in Text(number, "events").Split('\n', StringSplitOptions.RemoveEmptyEntries)
         let step = JsonNode.Parse(line)![kind]?["metadata"]

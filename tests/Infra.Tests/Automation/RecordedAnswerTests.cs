@@ -14,7 +14,7 @@ using Quorum.Tests.Clients.Access;
 
 namespace Infra.Tests.Automation;
 
-/// <summary>What the stages make of the real engine's answers.</summary>
+/// <summary>Tests how the stages handle responses recorded from the real Pulumi engine.</summary>
 [UnsupportedOSPlatform("windows")]
 public sealed class RecordedAnswerTests : PulumiTest
 {
@@ -101,7 +101,7 @@ public sealed class RecordedAnswerTests : PulumiTest
         [
             "es-a1-data: is gone the account no longer has the Volume vol-3c28cf580ae9485ca",
             "warning: the data of es-a1 is lost",
-            "would make again: Volume es-a1-data",
+            "would recreate: Volume es-a1-data",
         ];
         var notices = progress.Where(told => told.Item != Settings.Profile).Select(told => $"{told.Item}: {told.State} {told.Detail}");
         Assert.Equal(expected, notices.Select(notice => notice.Split(',')[0].Trim()));
@@ -126,7 +126,8 @@ public sealed class RecordedAnswerTests : PulumiTest
         var state = PulumiExport.Read(JsonElement.Parse(pulumi.State));
         Assert.Empty(state.Pending);
         Assert.Equal(owner == Recorded.Cluster ? "quorum-staging-smoke" : null, state.Graph.Named("smoke-document")?.Id);
-        Assert.Matches(owner == Recorded.Cluster ? "^$" : "(?s)DocumentAlreadyExists.*It is not adopted", failure?.Message ?? "");
+        Assert.Matches(
+            owner == Recorded.Cluster ? "^$" : "(?s)DocumentAlreadyExists.*The existing resource is not adopted", failure?.Message ?? "");
     }
 
     [Fact]
@@ -167,7 +168,9 @@ public sealed class RecordedAnswerTests : PulumiTest
         Assert.Equal(["replace a", "delete b"], (await PreviewAsync()).Select(change => $"{change.Change} {change.Name}"));
     }
 
-    /// <summary>Release 1.3.0 imported a role, and then its refresh failed, or it was killed before it checked the result.</summary>
+    /// <summary>
+    /// Quorum 1.3.0 imported a role without verifying its owner, because the refresh failed or the run was killed before the check.
+    /// </summary>
     [Theory]
     [InlineData(null)]
     [InlineData("""{"tags":{"team":"films"}}""")]
@@ -208,7 +211,7 @@ public sealed class RecordedAnswerTests : PulumiTest
         Assert.Equal("""{"name":"a"}""", $"{PulumiExport.Read(JsonElement.Parse(mended)).PendingCreates.Single().Inputs}");
     }
 
-    /// <summary>In a preview, whatever uses an output of a resource that is to be created counts as updated.</summary>
+    /// <summary>A Pulumi preview shows a resource as updated if it uses an output of another resource that will be created.</summary>
     [Fact]
     public async Task LogGroup_ThatIsCreatedAgain_UpdatesNothingThatNeedsAnAdministrator()
     {
@@ -219,7 +222,10 @@ public sealed class RecordedAnswerTests : PulumiTest
         Assert.Empty(users.Select(resource => resource.Type).Intersect(ProvisioningRights.ByHand));
     }
 
-    /// <summary>A release that ran after a kill made the volume again, and left it pending.</summary>
+    /// <summary>
+    /// After a killed run, an earlier Quorum release created the volume a second time, and left the first create operation pending in the
+    /// state.
+    /// </summary>
     [Fact]
     public async Task Adoption_OfWhatTheStackHasToo_StopsWhileThereAreTwo()
     {
@@ -283,8 +289,8 @@ public sealed class RecordedAnswerTests : PulumiTest
     }
 
     [Theory]
-    [InlineData(8, "but no whole cluster")]
-    [InlineData(15, "but no whole cluster")]
+    [InlineData(8, "but no complete cluster")]
+    [InlineData(15, "but no complete cluster")]
     [InlineData(17, "was destroyed. Destroy kept 9 resources")]
     public async Task Outputs_WithoutTheirResources_AreNoCluster(int answer, string said)
     {
@@ -313,7 +319,7 @@ public sealed class RecordedAnswerTests : PulumiTest
             if ((await finding).Ids is not [var id] || id != resource.Id) differing.Add(resource.Type.Split(':')[^1]);
         }
 
-        // These two are imported by another id than the one that they get.
+        // For ECS clusters and routes, the import id differs from the id that the provider stores in the state.
         Assert.Equal(["Cluster", "Route"], differing);
     }
 
@@ -327,7 +333,9 @@ public sealed class RecordedAnswerTests : PulumiTest
 
     private static StackState StateOf(int answer) => PulumiExport.Read(JsonElement.Parse(Recorded.Text(answer, "state")));
 
-    /// <summary>Answers from the resources of the repaired state, and with a deleted endpoint that has the same tags.</summary>
+    /// <summary>
+    /// Simulates AWS responses that list the resources of the repaired state, plus a deleted VPC endpoint that has the same tags.
+    /// </summary>
     private static string AccountAfterTheKill(string asked)
     {
         var resources = StateOf(6).Graph.Resources;

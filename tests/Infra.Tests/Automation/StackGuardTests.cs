@@ -7,7 +7,7 @@ using static Infra.Tests.Automation.Recorded;
 
 namespace Infra.Tests.Automation;
 
-/// <summary>The exports have the form that Pulumi 3.259 gives them.</summary>
+/// <summary>Tests that Quorum refuses the wrong stack for a cluster. The fake stack exports use the format of Pulumi 3.259.</summary>
 [UnsupportedOSPlatform("windows")]
 public sealed class StackGuardTests : PulumiTest
 {

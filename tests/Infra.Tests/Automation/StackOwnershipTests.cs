@@ -16,14 +16,14 @@ using Task = System.Threading.Tasks.Task;
 
 namespace Infra.Tests.Automation;
 
-/// <summary>Which cluster a stack belongs to, and which run its lock.</summary>
+/// <summary>Tests how Quorum determines which cluster owns a stack, and which run holds the stack's lock.</summary>
 public sealed class StackOwnershipTests
 {
     private const int NoProcess = 99999999;
 
     private static readonly DateTimeOffset Began = new(2026, 11, 20, 10, 0, 0, TimeSpan.Zero);
 
-    /// <summary>The run was on another machine, and held the cluster's lock.</summary>
+    /// <summary>A run on another machine that held the cluster's lock.</summary>
     private static readonly EngineRun Run = new(new("ci", "runner", NoProcess, Began), "elsewhere", true, Began.AddMinutes(1));
 
     private static readonly StackLock Held = Run.Runner with { Since = Began.AddSeconds(30) };
@@ -135,7 +135,10 @@ public sealed class StackOwnershipTests
         Assert.IsType<WrongStackException>(await RefusalAsync(state, service: "ACTIVE", backend: "s3://state"));
     }
 
-    /// <summary>The cluster's record names this stack as its home. The account lists one service and one volume.</summary>
+    /// <summary>
+    /// Returns the stack guard's error, or null if there is none. The cluster's record in SSM points to this stack, and the account lists
+    /// one service and one volume.
+    /// </summary>
     private static async Task<Exception?> RefusalAsync(
         StackState state, string service = "INACTIVE", string volume = "deleted", Exception? failure = null, string backend = "")
     {

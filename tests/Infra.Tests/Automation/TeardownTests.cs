@@ -4,7 +4,7 @@ using Quorum.Stack;
 
 namespace Infra.Tests.Automation;
 
-/// <summary>A Destroy that follows an earlier one.</summary>
+/// <summary>Tests running Destroy again after an earlier Destroy.</summary>
 [UnsupportedOSPlatform("windows")]
 public sealed class TeardownTests : PulumiTest
 {
