@@ -6,8 +6,8 @@ using Quorum.Provisioning;
 
 namespace Infra.Tests;
 
-/// <summary>Notes what the program looks up. A test may give the answers.</summary>
-/// <param name="answer">Null leaves a lookup to the usual mock.</param>
+/// <summary>A mock account that records the Pulumi program's lookups. A test can supply their results.</summary>
+/// <param name="answer">Returns the result of a lookup, or null to use the default mock's result.</param>
 internal sealed class LookedUpAccount(InfraConfig config, Func<MockCallArgs, object?>? answer = null) : MockCloud(config)
 {
     private readonly InfraConfig _config = config;

@@ -15,7 +15,7 @@ using Quorum.Verification;
 
 namespace Quorum.Testing;
 
-/// <summary>Runs commands through the runner, for tests that look at what a command has made.</summary>
+/// <summary>Runs commands through the command runner, for tests that inspect a command's result.</summary>
 internal static class CommandCalls
 {
     /// <summary>Runs the stages of Deploy with one runner, as the build does.</summary>
@@ -56,7 +56,7 @@ internal static class CommandCalls
     public static Task<StageOutcome> PreviewOnAsync(this Command command, StageContext context, ProvisionedCluster? cluster = null) =>
         new SingleRun(context, cluster) { DryRun = true }.RunAsync(command, default);
 
-    /// <summary>Runs a command that rolls the slots as they are.</summary>
+    /// <summary>Runs a command that rolls the existing slots, and returns the roll's result.</summary>
     public static Task<StageRun<RolledCluster>> RollOnAsync(
         this Command command,
         StageContext context,
@@ -113,7 +113,7 @@ internal static class CommandCalls
         return run.RunAsync(command, results => results.Of<RolledCluster>(), cancellation);
     }
 
-    /// <param name="image">The image that must run, or null when any may.</param>
+    /// <param name="image">The image that the slots must run, or null to accept any image.</param>
     public static Task<StageRun<SmokeResult>> SmokeAsync(StageContext context, ProvisionedCluster cluster, PushedImage? image = null)
     {
         var command = new SmokeTestClusterCommand(context.Settings.Root, Since: null, context.Settings.WriteProbe);

@@ -5,8 +5,8 @@ using Quorum.Clients.Elasticsearch;
 namespace Quorum.Testing;
 
 /// <summary>
-/// Collects the <c>Warning</c> headers with which Elasticsearch answers Quorum's own requests in this process. Such a request is
-/// deprecated: it fills the users' logs today, and fails on a later version.
+/// Collects the <c>Warning</c> headers that Elasticsearch returns for Quorum's requests in this process. A warning means that the request
+/// is deprecated: it fills the users' logs now, and will fail on a later Elasticsearch version.
 /// </summary>
 internal sealed class DeprecationWatch : IObserver<DiagnosticListener>, IObserver<KeyValuePair<string, object?>>, IDisposable
 {
@@ -20,10 +20,10 @@ internal sealed class DeprecationWatch : IObserver<DiagnosticListener>, IObserve
 
     public DeprecationWatch() => _subscriptions.Add(DiagnosticListener.AllListeners.Subscribe(this));
 
-    /// <summary>Each call with its warning, once.</summary>
+    /// <summary>The distinct warnings, each with the call that caused it.</summary>
     public IReadOnlyList<string> Warnings => [.. _warnings.Keys.Order(StringComparer.Ordinal)];
 
-    /// <summary>Runs requests that a test sends through Quorum's client to set a scene. They may be deprecated.</summary>
+    /// <summary>Runs a test's own setup requests through Quorum's client, and ignores their deprecation warnings.</summary>
     public static async Task<T> IgnoringAsync<T>(Func<Task<T>> requests)
     {
         IsTestsOwnRequest.Value = true;

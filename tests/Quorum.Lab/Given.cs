@@ -3,20 +3,20 @@ using Quorum.Settings;
 
 namespace Quorum.Testing;
 
-/// <summary>Reads input as the built program does, with its targets and parameters and this repository's files, but in process.</summary>
+/// <summary>Parses input in the test process, using the compiled build's targets and parameters and this repository's files.</summary>
 internal static class Given
 {
     public const string FileName = ".nuke/parameters.mine.json";
 
-    /// <summary>The class of the built program.</summary>
+    /// <summary>The <c>Build</c> class of the compiled build.</summary>
     public static Type Program { get; } =
         Assembly.LoadFrom(Path.Combine(ProcessRun.Repository, "build", "bin", "Debug", "_build.dll")).GetType("Build")!;
 
     public static BuildShape Build { get; } =
         (BuildShape)Program.BaseType!.Assembly.GetType("Quorum.Build.Engine.BuildMembers")!.GetMethod("ShapeOf")!.Invoke(null, [Program])!;
 
-    /// <param name="variables">NAME=VALUE, joined by |.</param>
-    /// <param name="file">Text of a profile that is selected.</param>
+    /// <param name="variables">Environment variables as NAME=VALUE, joined by |.</param>
+    /// <param name="file">The contents of a profile file. If specified, that profile is selected.</param>
     public static BuildInput Read(string line, string variables = "", string? file = null) =>
         Read(line.Length == 0 ? [] : line.Split(' '), variables, file);
 

@@ -7,9 +7,11 @@ using Quorum.Testing.Machine;
 
 namespace Quorum.Testing;
 
-/// <summary>A deployment whose runner is killed at each new step of a reshaping, and is started again until it ends by itself.</summary>
-/// <param name="KilledAt">The steps, as the runner announced them.</param>
-/// <param name="Output">Of all runs.</param>
+/// <summary>
+/// A deployment that changes the slots or their roles. Its runner is killed at each new step and restarted, until a run exits on its own.
+/// </summary>
+/// <param name="KilledAt">The progress messages of the steps at which the runner was killed.</param>
+/// <param name="Output">The combined output of all runs.</param>
 internal sealed partial record KilledRunner(IReadOnlyList<string> KilledAt, bool Succeeded, string Output)
 {
     public static async Task<KilledRunner> DeployAsync(Lab lab)
@@ -18,7 +20,7 @@ internal sealed partial record KilledRunner(IReadOnlyList<string> KilledAt, bool
         var output = new StringBuilder();
         while (true)
         {
-            // A process is read on a thread of its own, because a busy thread pool would let the runner get ahead.
+            // Read a process's output on a dedicated thread. With a busy thread pool, the runner would be killed too late.
             var succeeded = lab.Place == Place.Memory
                 ? await InMemoryAsync(lab, IsNewStep)
                 : await Task.Factory.StartNew(() => AsAProcess(lab, IsNewStep), TaskCreationOptions.LongRunning);
@@ -44,7 +46,8 @@ internal sealed partial record KilledRunner(IReadOnlyList<string> KilledAt, bool
         await runner.RunAsync(async () => run = await lab.RunAsync(["Deploy"], new() { Printed = Read }));
         if (run is not null) return run.Succeeded;
 
-        // The next run on a machine sees that the holder's process has ended. Here all runs are one process.
+        // Normally the next run detects that the lock holder's process has exited. In memory, all runs share one process, so the test must
+        // break the lock.
         using var context = new StageContext(lab.Settings, lab.Clock);
         await new SsmLock(context.Records).BreakAsync(lab.Cancellation);
         return null;
@@ -74,7 +77,7 @@ internal sealed partial record KilledRunner(IReadOnlyList<string> KilledAt, bool
         return runner.ExitCode == 0;
     }
 
-    // "left on" is said while copies move.
+    // Quorum prints "left on" while shard copies are relocating.
     [GeneratedRegex(@"(?<= reshape: )(drain|mark|take|restart|stop|remove|move|update) .*|create the services|(?<=B\) )left on")]
     private static partial Regex Step { get; }
 }

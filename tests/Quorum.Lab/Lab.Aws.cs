@@ -7,11 +7,11 @@ using Task = System.Threading.Tasks.Task;
 
 namespace Quorum.Testing;
 
-// What a story asks of AWS and does to it, past Quorum's commands.
+// Helpers that let a scenario query and change AWS directly, without Quorum's commands.
 internal sealed partial class Lab
 {
-    /// <summary>Until an alarm of the cluster has a state.</summary>
-    /// <param name="name">Without the cluster's, e.g. <c>es-a1/disk</c>.</param>
+    /// <summary>Waits until one of the cluster's alarms is in the specified state.</summary>
+    /// <param name="name">The alarm's name without the cluster prefix, e.g. <c>es-a1/disk</c>.</param>
     public async Task UntilAlarmAsync(string name, string state)
     {
         using var http = new LocalAccessKey(Settings.LocalKeyFile).Client(Settings.Region);
@@ -30,13 +30,13 @@ internal sealed partial class Lab
         }
     }
 
-    /// <summary>Simulated nodes keep users and roles in an index from now on, which has no replica.</summary>
+    /// <summary>Makes the simulated nodes store users and roles in a security index that has no replica.</summary>
     public Task MakeSecurityIndexAsync() => AskCloudAsync(HttpMethod.Put, "security-index");
 
-    /// <summary>The slot's ECS agent loses its connection.</summary>
+    /// <summary>Disconnects the slot's ECS agent.</summary>
     public Task SilenceAgentAsync(string slot) => AskCloudAsync(HttpMethod.Delete, $"agents/{slot}");
 
-    /// <summary>Runs a command while AWS refuses every change of one resource.</summary>
+    /// <summary>Runs a command while AWS rejects every change to one resource.</summary>
     public async Task<LabRun> RefusingAsync(string resource, Func<Task<LabRun>> command)
     {
         await AskCloudAsync(HttpMethod.Put, $"refusals/{resource}");
@@ -45,7 +45,7 @@ internal sealed partial class Lab
         return run;
     }
 
-    /// <summary>Whether AWS can start instances in these zones; their letters.</summary>
+    /// <summary>Sets whether AWS can launch instances in the zones with the specified letters.</summary>
     public async Task OpenZonesAsync(bool open, string zones)
     {
         foreach (var letter in zones) await AskCloudAsync(open ? HttpMethod.Put : HttpMethod.Delete, $"zones/{Settings.Region}{letter}");
@@ -57,10 +57,10 @@ internal sealed partial class Lab
         await aws.Ec2.TerminateInstancesAsync(new() { InstanceIds = [.. instances.Select(instance => instance.InstanceId)] });
     }
 
-    /// <summary>Null while none runs.</summary>
+    /// <summary>Returns the bastion's instance, or null if no bastion is running.</summary>
     public async Task<Instance?> BastionAsync() => (await InstancesAsync("running", "quorum:role")).SingleOrDefault();
 
-    /// <summary>The instance that the last command was sent to.</summary>
+    /// <summary>Returns the instance that received the latest SSM command.</summary>
     public async Task<Instance> LastAskedAsync()
     {
         using var aws = new AwsClients(Settings);
@@ -69,7 +69,7 @@ internal sealed partial class Lab
         return found.Reservations.Single().Instances.Single();
     }
 
-    /// <summary>ARN of every running task with its revision: what a deployment that changes nothing must leave as it is.</summary>
+    /// <summary>Returns the ARN and revision of every running task. A deployment without changes must not alter this list.</summary>
     public async Task<IReadOnlyList<string>> TasksAsync()
     {
         using var aws = new AwsClients(Settings);
@@ -81,14 +81,14 @@ internal sealed partial class Lab
         ];
     }
 
-    /// <summary>After all instances were lost: waits for the groups to start others, and deploys.</summary>
+    /// <summary>Recovers from the loss of all instances: waits for Auto Scaling to replace them, then deploys.</summary>
     public async Task BringBackAsync()
     {
         await UntilAsync(async () => (await InstancesAsync("running")).Count >= Settings.ZoneCount * Settings.SlotsPerZone);
         await DeployAsync();
     }
 
-    /// <summary>Tasks that ended within the hour.</summary>
+    /// <summary>Returns the tasks that stopped within the last hour.</summary>
     public async Task<IReadOnlyList<Amazon.ECS.Model.Task>> EndedAsync()
     {
         using var aws = new AwsClients(Settings);
@@ -98,7 +98,7 @@ internal sealed partial class Lab
     public static IEnumerable<string> Revisions(IEnumerable<string> tasks) =>
         tasks.Select(task => task[(task.LastIndexOf('/') + 1)..]).Order(StringComparer.Ordinal);
 
-    /// <summary>Instances in a state: those of slots, or those with another tag.</summary>
+    /// <summary>Returns the instances that have the specified state and tag key. The default tag selects the slots' instances.</summary>
     public async Task<IReadOnlyList<Instance>> InstancesAsync(string state, string tag = "quorum:slot")
     {
         using var aws = new AwsClients(Settings);

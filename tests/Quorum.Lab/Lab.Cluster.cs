@@ -12,10 +12,10 @@ using DesiredStatus = Amazon.ECS.DesiredStatus;
 
 namespace Quorum.Testing;
 
-// What a story does to the cluster past Quorum's commands.
+// Helpers that let a scenario query and change the cluster directly, without Quorum's commands.
 internal sealed partial class Lab
 {
-    /// <summary>The index that every settled cluster has.</summary>
+    /// <summary>The sample index in every cluster that is created from <c>Shape.Settled</c>.</summary>
     public const string Books = "books";
 
     public const string SecurityIndex = ".security-7";
@@ -41,8 +41,8 @@ internal sealed partial class Lab
 
     public Task<ClusterStatus> StatusAsync() => OnClusterAsync(cluster => cluster.StatusAsync(Cancellation));
 
-    /// <summary>Waits between two looks. It fails when the story has run into its limit.</summary>
-    /// <remarks>Each look opens new TLS connections, which take processor time from real nodes that are starting.</remarks>
+    /// <summary>Waits between two polls. Throws if the scenario has exceeded its time limit.</summary>
+    /// <remarks>Real nodes are polled less often, because each poll opens TLS connections that take CPU time from starting nodes.</remarks>
     public Task PauseAsync() => Clock.Delay(IsReal ? 3 * Pause : Pause, Cancellation);
 
     public async Task UntilAsync(Func<Task<bool>> holds)
@@ -61,14 +61,16 @@ internal sealed partial class Lab
         }
     }
 
-    /// <summary>As <c>elastic</c>.</summary>
+    /// <summary>Returns a client that is logged in as the user <c>elastic</c>.</summary>
     public async Task<ElasticsearchClient> ClientAsync()
     {
         var cluster = await OpenClusterAsync(Directly);
         return await cluster.ClientAsync(ClusterUse.Admin, Cancellation);
     }
 
-    /// <summary>Sends any request as <c>elastic</c>. A relative address goes to the node at this place among the slots.</summary>
+    /// <summary>
+    /// Returns an HTTP client for the user <c>elastic</c>. Relative URLs go to the node at the specified position in the slot list.
+    /// </summary>
     public async Task<HttpClient> HttpAsync(int slot = 0)
     {
         var cluster = await OpenClusterAsync(Directly);
@@ -77,14 +79,14 @@ internal sealed partial class Lab
         return new(cluster.Connections.Reach(login)) { BaseAddress = nodes[slot] };
     }
 
-    /// <summary>Makes an empty index in which each shard has a replica.</summary>
+    /// <summary>Creates an empty index with one replica.</summary>
     public async Task CreateIndexAsync(string name, int shards = 1) =>
         await (await ClientAsync()).CreateIndexAsync(name, shards, replicas: 1, Cancellation);
 
     public async Task<int> StartedCopiesAsync(string index) =>
         (await (await ClientAsync()).ShardsAsync(Cancellation)).Count(copy => copy.Index == index && copy.State == ShardState.Started);
 
-    /// <summary>Any request, as <c>elastic</c>. It must succeed.</summary>
+    /// <summary>Sends a request as the user <c>elastic</c>, and throws if the request fails.</summary>
     public Task<string> SendAsync(string method, string path, string? json = null) => OnClusterAsync(async cluster =>
     {
         var login = await cluster.LoginAsync(ClusterUse.Admin, Cancellation);
@@ -97,7 +99,7 @@ internal sealed partial class Lab
 
     public async Task<JsonNode> GetAsync(string path) => JsonNode.Parse(await SendAsync("GET", path))!;
 
-    /// <summary>Makes an index of <see cref="Shards"/> shards.</summary>
+    /// <summary>Creates an index with <see cref="Shards"/> shards, and fills it with documents.</summary>
     public async Task FillAsync(string index, int documents, int replicas)
     {
         var client = await ClientAsync();
@@ -108,7 +110,7 @@ internal sealed partial class Lab
         await client.RefreshAsync(index, Cancellation);
     }
 
-    /// <summary>Takes the replica from the security index, so that the index is away whenever its node is.</summary>
+    /// <summary>Removes the security index's replica, so that the index is unavailable whenever its node is down.</summary>
     public async Task KeepOneCopyOfSecurityAsync()
     {
         const string oneCopy = """{"security":{"index.auto_expand_replicas":"false","index.number_of_replicas":0}}""";
@@ -129,7 +131,7 @@ internal sealed partial class Lab
         PromiseBrokenException.Require(answer.IsSuccessStatusCode, $"{path}: {text}");
     }
 
-    /// <summary>Sets the services' desired count to 0, and returns when their tasks have ended.</summary>
+    /// <summary>Sets the services' desired count to 0, and waits until their tasks have stopped.</summary>
     public async Task StopAsync(params string[] slots)
     {
         await WantAsync(0, slots);
@@ -141,7 +143,7 @@ internal sealed partial class Lab
 
     public Task StartAsync(params string[] slots) => WantAsync(1, slots);
 
-    /// <summary>The slots come back on empty volumes.</summary>
+    /// <summary>Restarts the slots with empty volumes.</summary>
     public async Task LoseVolumesAsync(params string[] slots)
     {
         await StopAsync(slots);
@@ -149,7 +151,7 @@ internal sealed partial class Lab
         await StartAsync(slots);
     }
 
-    /// <summary>Deletes what a stopped slot's volume holds.</summary>
+    /// <summary>Deletes the contents of a stopped slot's volume.</summary>
     public void Empty(string slot) => EmptyFolder(VolumeOf(slot));
 
     public static void EmptyFolder(string path)
@@ -158,7 +160,10 @@ internal sealed partial class Lab
         foreach (var file in Directory.GetFiles(path)) File.Delete(file);
     }
 
-    /// <summary>A client reads the rescue login through its context at any later time, so that stays open as long as the cluster.</summary>
+    /// <summary>
+    /// Connects to the cluster. The context stays open until the lab stops the cluster, because a client may need it later to read the
+    /// rescue login.
+    /// </summary>
     private Task<ProvisionedCluster> OpenClusterAsync(QuorumSettings settings)
     {
         var context = new StageContext(settings, Clock);

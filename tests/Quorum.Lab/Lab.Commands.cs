@@ -15,29 +15,29 @@ using Quorum.Settings;
 
 namespace Quorum.Testing;
 
-/// <param name="Command">As it was typed, without <c>./build.sh</c>.</param>
+/// <param name="Command">The command line as it was typed, without <c>./build.sh</c>.</param>
 internal sealed record LabRun(string Command, bool Succeeded, string Output);
 
-/// <summary>What surrounds a command while it runs.</summary>
+/// <summary>The environment and the callbacks for one run of a command.</summary>
 internal sealed record RunWatch
 {
     public Dictionary<string, string> Variables { get; } = [];
 
     public CancellationToken CtrlC { get; init; }
 
-    /// <summary>Is told each text as soon as it is printed.</summary>
+    /// <summary>Receives each piece of output as soon as it is printed.</summary>
     public Action<string>? Printed { get; init; }
 
-    /// <summary>Is told what the run has found.</summary>
+    /// <summary>Receives the run's results when the run finishes.</summary>
     public Action<RunResults>? Ended { get; init; }
 
-    /// <summary>Gets the run's clients before <c>RollService</c> begins.</summary>
+    /// <summary>Receives the run's clients before <c>RollService</c> begins.</summary>
     public Action<StageContext>? BeforeRoll { get; init; }
 
-    /// <summary>Null for the lab's.</summary>
+    /// <summary>The run's clock, or null to use the lab's clock.</summary>
     public IClock? Clock { get; init; }
 
-    /// <summary>The keys of a role, in the place of the administrator's. The embedded AWS must run already.</summary>
+    /// <summary>A role's credentials, to use instead of the administrator's. The embedded AWS must already be running.</summary>
     public AWSCredentials? Role { get; init; }
 }
 
@@ -46,7 +46,7 @@ internal sealed partial class Lab
 {
     private static readonly BuildShape Build = BuildMembers.ShapeOf(typeof(QuorumBuild));
 
-    /// <summary>Targets that bring others along.</summary>
+    /// <summary>Maps each target that includes other targets to the sequence of targets that it runs.</summary>
     private static readonly Dictionary<string, string> Plans = new()
     {
         ["Deploy"] = "LocalUp BuildImage PushToEcr ProvisionInfra RollService SmokeTestCluster",
@@ -63,18 +63,20 @@ internal sealed partial class Lab
     private Func<RunReport>? _report;
     private RunResults _results = new();
 
-    /// <summary>Of the last command that named one.</summary>
+    /// <summary>The profile that was most recently specified on a command line.</summary>
     public string Profile { get; private set; } = DefaultProfile;
 
     public QuorumSettings Settings => SettingsOf(Read(["--profile", Profile]));
 
-    /// <summary>Every command, with its output.</summary>
+    /// <summary>A transcript of the commands that have run, with their output.</summary>
     public string Printed => _printed.ToString();
 
-    /// <summary>Returns the report of the last command. Ask before the checkout changes, because it names the commit.</summary>
+    /// <summary>
+    /// Returns the last command's report. Call this before changing the checkout, because the report includes the current commit.
+    /// </summary>
     public RunReport LastReport() => _report?.Invoke() ?? throw new InvalidOperationException("No command has run.");
 
-    /// <summary>Returns what the last command would hand to the later jobs of a workflow.</summary>
+    /// <summary>Returns the step outputs that the last command would pass to later jobs of a GitHub workflow.</summary>
     public string LastStepOutputs()
     {
         var file = At(".nuke/temp/step-outputs");
@@ -101,8 +103,8 @@ internal sealed partial class Lab
         return run;
     }
 
-    /// <param name="command">What follows <c>./build.sh</c>.</param>
-    /// <param name="interruptAt">Ctrl+C comes as soon as these words are printed.</param>
+    /// <param name="command">The command line after <c>./build.sh</c>.</param>
+    /// <param name="interruptAt">Simulates Ctrl+C as soon as this text is printed.</param>
     public async Task<LabRun> RunAsync(string command, string? interruptAt = null, CancellationToken ctrlC = default)
     {
         using var interrupt = CancellationTokenSource.CreateLinkedTokenSource(ctrlC);
@@ -113,7 +115,7 @@ internal sealed partial class Lab
         {
             if (interruptAt is null || !text.Contains(interruptAt, StringComparison.Ordinal)) return;
 
-            // In memory no other thread could pass the signal on before the command has ended.
+            // An in-memory lab has only one thread, so an asynchronous cancellation would arrive after the command has finished.
             if (Place == Place.Memory) interrupt.Cancel();
             else _ = interrupt.CancelAsync();
         }

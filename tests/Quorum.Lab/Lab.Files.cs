@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 
 namespace Quorum.Testing;
 
-// What a story does to the files of its checkout.
+// Helpers that let a scenario edit the files of its checkout.
 internal sealed partial class Lab
 {
     public const string ParameterFile = ".nuke/parameters.json", ConfigFile = "images/elasticsearch/config/elasticsearch.yml";
@@ -40,7 +40,7 @@ internal sealed partial class Lab
         Set("InfraOptions", string.Join(';', value is null ? others : others.Append($"{key}={value}")));
     }
 
-    /// <summary>Makes the edits that a page shows. What it shows of any profile is merged into the lab's own.</summary>
+    /// <summary>Applies the file edits that a documentation page shows. Edits to any profile are merged into the lab's profile.</summary>
     public void EditAsShownOn(Page page)
     {
         Assert.NotEmpty(page.Files);
@@ -57,7 +57,7 @@ internal sealed partial class Lab
         }
     }
 
-    /// <summary>Sets one line of <c>elasticsearch.yml</c>, in the place of an earlier one for the same setting.</summary>
+    /// <summary>Adds a line to <c>elasticsearch.yml</c>, replacing any existing line for the same setting.</summary>
     public void Configure(string line)
     {
         Unconfigure(line.Split(':')[0]);
@@ -67,10 +67,10 @@ internal sealed partial class Lab
     public void Unconfigure(string setting) => File.WriteAllLines(
         ConfigPath, [.. File.ReadAllLines(ConfigPath).Where(line => !line.StartsWith($"{setting}:", StringComparison.Ordinal))]);
 
-    /// <summary>Makes a harmless change, for which the next deployment restarts every node.</summary>
+    /// <summary>Makes a harmless configuration change that causes the next deployment to restart every node.</summary>
     public void ConfigureRecovery(string speed) => Configure($"indices.recovery.max_bytes_per_sec: {speed}");
 
-    /// <returns>The configuration as it was; the present one keeps a node from starting.</returns>
+    /// <summary>Adds a setting that prevents nodes from starting, and returns the previous configuration.</summary>
     public string BreakConfiguration()
     {
         var good = File.ReadAllText(ConfigPath);
@@ -78,12 +78,12 @@ internal sealed partial class Lab
         return good;
     }
 
-    /// <summary>Files that this checkout's runs and its embedded AWS wrote and that hold any of the texts.</summary>
+    /// <summary>Searches the files written by Quorum and the embedded AWS, and returns the files that contain any of the texts.</summary>
     public IReadOnlyList<string> FilesWith(IReadOnlyList<string> texts) =>
     [
         .. new[] { Settings.ArtifactsFolder, At(".nuke") }.Where(Directory.Exists)
             .SelectMany(folder => Directory.EnumerateFiles(folder, "*", SearchOption.AllDirectories))
-            // Held by the embedded AWS and empty: nobody else may open it.
+            // Skip the lock file: it is empty, and the embedded AWS holds it open exclusively.
             .Where(file => Path.GetFileName(file) != "lock")
             .Where(file => RepositoryCopy.Read(file) is var content && texts.Any(content.Contains)),
     ];

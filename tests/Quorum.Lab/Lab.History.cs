@@ -5,7 +5,7 @@ namespace Quorum.Testing;
 // The checkout's history in git.
 internal sealed partial class Lab
 {
-    /// <summary>Commits every change, and first makes the repository if there is none.</summary>
+    /// <summary>Commits all changes. Creates the git repository first if necessary.</summary>
     /// <returns>The new commit's id.</returns>
     public string Commit(string subject)
     {
@@ -20,10 +20,10 @@ internal sealed partial class Lab
         return new Checkout(Root).Head()!;
     }
 
-    /// <summary>Gives the checkout the files of a commit. The embedded AWS and its cluster stay as they are.</summary>
+    /// <summary>Checks out a commit. The embedded AWS and its cluster are not affected.</summary>
     public void SwitchTo(string commit) => Git("switch", "--detach", "--discard-changes", commit);
 
-    /// <summary>Leaves the checkout with its own commit and no other, as <c>git clone --depth 1</c> does.</summary>
+    /// <summary>Removes all commits except the current one, to simulate <c>git clone --depth 1</c>.</summary>
     public void MakeShallow()
     {
         Git("switch", "--force-create", "main");
@@ -32,8 +32,8 @@ internal sealed partial class Lab
         Git("prune");
     }
 
-    /// <summary>Runs a command as a job of a workflow on the main branch does.</summary>
-    /// <param name="inputs">The JSON of the inputs with which the actor has started the workflow. It is "null" after a push.</param>
+    /// <summary>Runs a command in the environment of a GitHub Actions job on the main branch.</summary>
+    /// <param name="inputs">The inputs of a manually started workflow as JSON, or "null" for a push.</param>
     public Task<LabRun> RunInJobAsync(string command, string inputs = "null", string actor = "ann")
     {
         const string eventFile = ".nuke/temp/event.json";
@@ -55,7 +55,7 @@ internal sealed partial class Lab
     {
         string[] settings = ["-c", "user.name=Lab", "-c", "user.email=lab@example.com", "-c", "maintenance.auto=false"];
 
-        // A commit is as old as the lab's clock says, which may be years ahead.
+        // The commit date comes from the lab's clock, which may be years ahead of real time.
         var date = $"GIT_COMMITTER_DATE={Clock.Now.ToUnixTimeSeconds()} +0000";
         ProcessRun.Must("env", [date, "git", "-C", Root, .. settings, .. arguments]);
     }

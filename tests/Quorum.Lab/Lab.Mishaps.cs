@@ -3,14 +3,14 @@ using System.Text.Json.Nodes;
 
 namespace Quorum.Testing;
 
-// Mishaps that take several steps.
+// Failures that take several steps to inject.
 internal sealed partial class Lab
 {
     private const string Detached = ".nuke/temp/detached";
     private const string Allocation = "index.routing.allocation.enable";
     private const string Delay = "index.unassigned.node_left.delayed_timeout";
 
-    /// <summary>The slot runs on an empty volume, and its own waits for <see cref="AttachVolumeAsync"/>.</summary>
+    /// <summary>Restarts the slot on an empty volume, and keeps the original volume for <see cref="AttachVolumeAsync"/>.</summary>
     public async Task DetachVolumeAsync(string slot)
     {
         await StopAsync(slot);
@@ -18,7 +18,7 @@ internal sealed partial class Lab
         await StartAsync(slot);
     }
 
-    /// <summary>The slot runs on the volume that was detached. What it wrote meanwhile is gone.</summary>
+    /// <summary>Restarts the slot on its detached volume. Anything that the slot wrote in the meantime is lost.</summary>
     public async Task AttachVolumeAsync(string slot)
     {
         await StopAsync(slot);
@@ -40,8 +40,8 @@ internal sealed partial class Lab
     }
 
     /// <summary>
-    /// Leaves shard 0 of a green index with one replica only an outdated copy. The replica misses
-    /// <paramref name="write"/>, which must reach that shard. Then the primary's volume is lost.
+    /// Leaves shard 0 with only a stale copy. The index must be green and have one replica. First the replica misses
+    /// <paramref name="write"/>, which must be routed to shard 0. Then the primary's volume is erased.
     /// </summary>
     /// <returns>The slot that has the outdated copy.</returns>
     public async Task<string> LeaveOutdatedCopyAsync(string index, Func<Task> write)
@@ -65,8 +65,8 @@ internal sealed partial class Lab
     }
 
     /// <summary>
-    /// Waits until every slot is in the cluster, and every copy that can start has started. Replicas do not wait their
-    /// minute for a node that has lost its volume.
+    /// Waits until every slot is in the cluster, and every shard copy that can start has started. Skips the one-minute allocation delay for
+    /// the replicas of a node that has lost its volume.
     /// </summary>
     public async Task UntilCalmAsync()
     {
@@ -74,7 +74,7 @@ internal sealed partial class Lab
         var waiting = await LackingReplicasAsync();
         if (waiting.Remove(SecurityIndex) && IsReal)
         {
-            // Nobody may set its delay. A replica that is added anew has none.
+            // The security index's allocation delay cannot be changed. Remove and re-add the replica, because a new replica is not delayed.
             const string none = """{"security":{"index.auto_expand_replicas":"false","index.number_of_replicas":0}}""";
             await SendAsync("PUT", "/_security/settings", none);
             await SendAsync("PUT", "/_security/settings", """{"security":{"index.auto_expand_replicas":"0-1"}}""");
@@ -90,7 +90,7 @@ internal sealed partial class Lab
         foreach (var index in waiting) await SetAsync(index, Delay, null);
     }
 
-    /// <summary>Moves a folder's content, with the files' owners. The folder may be a disk of its own.</summary>
+    /// <summary>Moves a folder's contents, and preserves file ownership. The folder may be a mount point.</summary>
     private static void Move(string from, string to)
     {
         Directory.CreateDirectory(to);
@@ -100,7 +100,7 @@ internal sealed partial class Lab
     private Task<string> SetAsync(string index, string setting, string? value) =>
         SendAsync("PUT", $"/{index}/_settings", new JsonObject { [setting] = value }.ToJsonString());
 
-    /// <summary>The indices in which a shard has its primary, and lacks a replica.</summary>
+    /// <summary>Returns the indices that have a shard with an assigned primary and an unassigned replica.</summary>
     private async Task<List<string>> LackingReplicasAsync() =>
     [
         .. (await CopiesAsync("*")).GroupBy(copy => (copy.Index, copy.Shard))
@@ -119,6 +119,6 @@ internal sealed partial class Lab
             (string?)row["node"]))];
     }
 
-    /// <param name="Slot">Null while it is unassigned.</param>
+    /// <param name="Slot">The slot that holds the copy, or null if the copy is unassigned.</param>
     private sealed record PlacedCopy(string Index, int Shard, bool IsPrimary, string? Slot);
 }

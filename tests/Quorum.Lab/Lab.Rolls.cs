@@ -8,14 +8,14 @@ using Quorum.Smoke;
 
 namespace Quorum.Testing;
 
-/// <summary>What one deployment did.</summary>
-/// <param name="Ended">Why it did not end well; null when it did.</param>
+/// <summary>The result of one deployment.</summary>
+/// <param name="Ended">The error that stopped the deployment, or null if it succeeded.</param>
 internal sealed record DeployRun(IReadOnlyList<StageOutcome> Outcomes, RollReport? Roll, ProofResult? Proof, StageException? Ended);
 
-// This part is for stories that look at a roll whichever way it ends.
+// Helpers for scenarios that inspect a roll, whether it succeeds or fails.
 internal sealed partial class Lab
 {
-    /// <summary>Does what Deploy does. A halt or a refusal is part of the answer.</summary>
+    /// <summary>Runs the stages of Deploy. If the deployment halts or is refused, the error is returned instead of thrown.</summary>
     public async Task<DeployRun> TryDeployAsync(
         QuorumSettings? settings = null, Action<StageProgress>? watch = null, CancellationToken ctrlC = default)
     {
@@ -47,18 +47,21 @@ internal sealed partial class Lab
         return run;
     }
 
-    /// <summary>Deploy as a process that can be killed. On real nodes, it reaches this machine's engine.</summary>
+    /// <summary>
+    /// Returns the start info to run Deploy as a process that can be killed. With real nodes, the process uses this machine's Docker
+    /// engine.
+    /// </summary>
     public ProcessStartInfo DeployProcess()
     {
         var engine = new Dictionary<string, string?> { ["DOCKER_HOST"] = Environment.GetEnvironmentVariable("DOCKER_HOST") };
         return Copy.StartOf(IsReal ? engine : null, ["Deploy"]);
     }
 
-    /// <summary>Slot → ARN and revision of its running task.</summary>
+    /// <summary>Returns the ARN and revision of each slot's running task.</summary>
     public async Task<IReadOnlyDictionary<string, string>> TasksBySlotAsync() =>
         (await TasksAsync()).Select(task => task["service:".Length..].Split(' ', 2)).ToDictionary(words => words[0], words => words[1]);
 
-    /// <summary>A client of the load balancer; null without one.</summary>
+    /// <summary>Returns a client that connects through the load balancer, or null if the cluster has no load balancer.</summary>
     public async Task<ElasticsearchClient?> EndpointClientAsync()
     {
         var cluster = await OpenClusterAsync(Settings);

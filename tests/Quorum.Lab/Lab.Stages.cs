@@ -6,7 +6,7 @@ using Quorum.Smoke;
 
 namespace Quorum.Testing;
 
-// For stories that look at what a command returns or throws, and not at what it prints.
+// Helpers for scenarios that check a command's result or exception instead of its output.
 internal sealed partial class Lab
 {
     public static SynchronousProgress<StageProgress> Quiet { get; } = new(_ => { });
@@ -14,11 +14,11 @@ internal sealed partial class Lab
     /// <summary>The progress of the last <see cref="DeployAsync"/>.</summary>
     public List<string> Said { get; } = [];
 
-    /// <summary>The settings of a page's command: its parameters, and below them the profile's file.</summary>
+    /// <summary>Returns the settings for a command from the documentation. Its arguments override the profile file.</summary>
     public QuorumSettings By(string[] arguments) =>
         SettingsReader.Read(Root, DefaultProfile, name => Page.Given(arguments, name) ?? Copy.Parameter(name));
 
-    /// <summary>What Deploy does.</summary>
+    /// <summary>Runs the stages of Deploy.</summary>
     public async Task<(IReadOnlyDictionary<string, StageOutcome> Outcomes, RolledCluster Rolled)> DeployAsync(
         QuorumSettings? settings = null)
     {
@@ -33,7 +33,7 @@ internal sealed partial class Lab
         return (outcomes, rolled);
     }
 
-    /// <summary>Runs a stage on the cluster as it is, as a run of the build does that begins with it.</summary>
+    /// <summary>Runs one stage against the existing cluster, without running the earlier stages.</summary>
     public async Task<T> OnClusterAsync<T>(Func<StageContext, ProvisionedCluster, Task<T>> stage, QuorumSettings? settings = null)
     {
         using var context = new StageContext(settings ?? Settings, Clock);

@@ -5,11 +5,12 @@ using Quorum.Secrets;
 
 namespace Quorum.Testing;
 
-// What a story needs in which months pass.
+// Helpers for scenarios that span months of virtual time.
 internal sealed partial class Lab
 {
     /// <summary>
-    /// Lets time pass at once in memory, while every node keeps running. What was due meanwhile happens once, at the end.
+    /// Advances an in-memory lab's clock in one jump, while every node keeps running. Events that were scheduled for the skipped period run
+    /// once, after the jump.
     /// </summary>
     public async Task PassAsync(TimeSpan time)
     {
@@ -22,8 +23,8 @@ internal sealed partial class Lab
         await Clock.Delay(Settling, Cancellation);
     }
 
-    /// <summary>Puts certificates into SSM that were signed so long ago that this time is left. It restarts no node.</summary>
-    /// <returns>Their end.</returns>
+    /// <summary>Stores backdated certificates in SSM that expire after the specified time. No node is restarted.</summary>
+    /// <returns>The certificates' expiry time.</returns>
     public Task<DateTimeOffset> AgeCertificatesAsync(TimeSpan left) => OnClusterAsync(async cluster =>
     {
         var then = new Earlier(Clock, CertificateAuthority.NodeValidity - left);
@@ -32,7 +33,9 @@ internal sealed partial class Lab
         return (await material.SignAgainAsync(state!, Cancellation)).Ends;
     });
 
-    /// <summary>Runs a command in memory as a workflow's role. The cluster needs the option <c>gitHubRepository</c>.</summary>
+    /// <summary>
+    /// Runs a command in an in-memory lab with a workflow's IAM role. The cluster needs the option <c>gitHubRepository</c>.
+    /// </summary>
     /// <param name="role"><c>deploy</c> or <c>nightly</c>.</param>
     public Task<LabRun> RunAsAsync(string role, string command)
     {

@@ -6,23 +6,25 @@ using Quorum.Testing.Machine;
 
 namespace Quorum.Testing;
 
-/// <summary>A checkout with an embedded AWS of its own. This part opens, saves and ends it.</summary>
+/// <summary>A test checkout with its own embedded AWS. This file opens, saves and disposes the lab.</summary>
 internal sealed partial class Lab : IAsyncDisposable
 {
     public const string ClusterName = "quorum-test", DefaultProfile = "local";
 
-    /// <summary>The test images of these versions have Elastic's security.</summary>
+    /// <summary>Elasticsearch versions whose test images include the security features.</summary>
     public const string UsualVersion = "8.19.21", NextMajor = "9.5.3";
 
     private const string SimulatedVersion = "8.17.2";
 
-    /// <summary>Far above what any story needs, so that one which hangs becomes a failure.</summary>
+    /// <summary>The time limit that makes a hanging scenario fail. It is far longer than any scenario needs.</summary>
     private static readonly TimeSpan StoryLimit = TimeSpan.FromMinutes(30);
 
-    /// <summary>The nodes start with the embedded AWS, and need a part of this time to recover their shards.</summary>
+    /// <summary>How long to wait after the embedded AWS starts, so that the nodes can recover their shards.</summary>
     private static readonly TimeSpan Settling = TimeSpan.FromSeconds(10);
 
-    /// <summary>Lies between two states, so that no name which SSM has just deleted is still blocked.</summary>
+    /// <summary>
+    /// The time that passes between saving and restoring a state, because SSM briefly blocks the names of deleted parameters.
+    /// </summary>
     private static readonly TimeSpan Rest = TimeSpan.FromMinutes(5);
 
     private static readonly ConcurrentDictionary<(string Shape, Place), SavedState> Saved = new();
@@ -42,20 +44,20 @@ internal sealed partial class Lab : IAsyncDisposable
 
     public bool IsReal => Place == Place.Real;
 
-    /// <summary>The checkout. Outside memory, it also runs the compiled build as a process.</summary>
+    /// <summary>The checkout. Unless the lab is in memory, this object can also run the compiled build as a process.</summary>
     public RepositoryCopy Copy { get; }
 
-    /// <summary>Every wait of a story goes by this clock, so that it can run in virtual time.</summary>
+    /// <summary>The clock that a scenario must use for every wait, so that the scenario can run in virtual time.</summary>
     public IClock Clock => (IClock?)_machine?.Clock ?? SystemClock.Instance;
 
     public CancellationToken Cancellation => _end.Token;
 
     public bool IsUp => File.Exists(Path.Combine(Settings.LocalFolder, "pid"));
 
-    /// <summary>The inside of the embedded AWS. Only a lab in memory has it.</summary>
+    /// <summary>The internal state of the embedded AWS. Available only in an in-memory lab.</summary>
     public World World => _machine!.WorldAt(Path.Combine(Clouds, Profile));
 
-    /// <summary>Only a lab in memory has them.</summary>
+    /// <summary>The simulated network conditions. Available only in an in-memory lab.</summary>
     public Conditions Conditions => _machine!.Conditions;
 
     private string Clouds => At(".nuke/temp/local");
@@ -80,7 +82,7 @@ internal sealed partial class Lab : IAsyncDisposable
         }
     }
 
-    /// <summary>Begins a piece of work with a limit of its own, even if the last one ran into its limit.</summary>
+    /// <summary>Starts a new time limit, even if the previous limit was exceeded, and clears the recorded output.</summary>
     public void Begin(TimeSpan limit)
     {
         _end.Dispose();
@@ -88,14 +90,14 @@ internal sealed partial class Lab : IAsyncDisposable
         ForgetPrinted();
     }
 
-    /// <summary>Stops the embedded AWS, and reads the checkout.</summary>
+    /// <summary>Stops the embedded AWS, and returns a copy of the checkout's files.</summary>
     public async Task<SavedState> SaveAsync()
     {
         await StopCloudsAsync(forget: false);
         return SavedState.Read(Root, Clock.Now + Rest);
     }
 
-    /// <summary>Goes back to a state of any lab in the same place, and starts the embedded AWS.</summary>
+    /// <summary>Restores a saved state, and starts the embedded AWS. The state can come from any lab with the same <c>Place</c>.</summary>
     public async Task RestoreAsync(SavedState state)
     {
         await StopCloudsAsync(forget: false);
@@ -114,7 +116,10 @@ internal sealed partial class Lab : IAsyncDisposable
         Begin(StoryLimit);
     }
 
-    /// <summary>With <c>auto</c>, a missing engine or image gives simulated nodes. A story on real nodes must not pass on those.</summary>
+    /// <summary>
+    /// Fails unless the nodes are real. The <c>auto</c> runtime falls back to simulated nodes if Docker or the image is missing, and a test
+    /// for real nodes must not pass in that case.
+    /// </summary>
     public async Task RequireRealNodesAsync()
     {
         var cloud = await new LocalCloudProcess(Settings, Clock).FindAsync(Cancellation);
@@ -163,7 +168,7 @@ internal sealed partial class Lab : IAsyncDisposable
         Copy.Configure(shape.Parameters);
     }
 
-    /// <summary>Each profile has an embedded AWS of its own.</summary>
+    /// <summary>Stops the embedded AWS of every profile.</summary>
     private async Task StopCloudsAsync(bool forget)
     {
         CloseContexts();

@@ -3,9 +3,9 @@ using System.Text.Json.Nodes;
 
 namespace Quorum.Testing;
 
-/// <param name="Lost">Acknowledged documents that some copy lacks.</param>
-/// <param name="WithoutMaster">Each time in which no node knew a master. An elected master that gives up its role causes one.</param>
-/// <param name="FewestVoters">The smallest voting configuration.</param>
+/// <param name="Lost">The number of acknowledged documents that are missing from at least one shard copy.</param>
+/// <param name="WithoutMaster">The periods in which no node reported a master. Each master handover causes such a period.</param>
+/// <param name="FewestVoters">The size of the smallest voting configuration that was observed.</param>
 internal sealed record OutsideView(int Acknowledged, int Lost, int Looks, int Red, IReadOnlyList<TimeSpan> WithoutMaster, int FewestVoters)
 {
     public bool IsUnharmed(int handovers) =>
@@ -18,7 +18,7 @@ internal sealed record OutsideView(int Acknowledged, int Lost, int Looks, int Re
             : $"no master for {string.Join(" and ", WithoutMaster.Select(time => $"{time.TotalSeconds:0.0} s"))}");
 }
 
-/// <summary>A writer and a watcher that share no code with the pipeline, and outlive its runners.</summary>
+/// <summary>Two clients that write documents and monitor health. They share no code with Quorum, and survive a killed runner.</summary>
 internal sealed class OutsideClients(Lab lab, HttpClient http)
 {
     private const int Indices = 4, Copies = 2;
@@ -34,7 +34,7 @@ internal sealed class OutsideClients(Lab lab, HttpClient http)
 
     private static string Index(int number) => $"outside-{number % Indices}";
 
-    /// <summary>Writes and watches during a change. Then it reads all that was ever acknowledged from every copy.</summary>
+    /// <summary>Writes and monitors during a change, then checks that every acknowledged document is in every shard copy.</summary>
     public async Task<OutsideView> DuringAsync(Func<Task> change)
     {
         for (var number = 0; _written == 0 && number < Indices; number++)
@@ -98,12 +98,12 @@ internal sealed class OutsideClients(Lab lab, HttpClient http)
     private async Task<JsonNode> RequireAsync(HttpMethod method, string path, object? body = null) =>
         await AskAsync(method, path, body) ?? throw new InvalidOperationException($"no node answers {method} {path}");
 
-    /// <returns>The first good answer of any node; null when there is none.</returns>
+    /// <returns>The first successful response from any node, or null if all nodes fail.</returns>
     private async Task<JsonNode?> AskAsync(HttpMethod method, string path, object? body = null, string? needs = null)
     {
         if (_lastGood is { } known && await TryAsync(known) is { } answer) return answer;
 
-        // The nodes are looked up again, because slots come and go.
+        // Look the nodes up again, because slots may have been added or removed.
         foreach (var node in (await lab.ClientAsync()).Nodes)
         {
             if (await TryAsync(node) is not { } good) continue;

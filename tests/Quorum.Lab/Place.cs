@@ -6,9 +6,9 @@ internal enum Place
     /// <summary>In the test's process, on a virtual clock and without sockets.</summary>
     Memory,
 
-    /// <summary>In a process of their own, with simulated nodes, TLS and the real clock.</summary>
+    /// <summary>In a separate process, with simulated nodes, TLS and the real clock.</summary>
     Process,
 
-    /// <summary>As a process, with real Elasticsearch in containers.</summary>
+    /// <summary>In a separate process, with real Elasticsearch in containers.</summary>
     Real,
 }

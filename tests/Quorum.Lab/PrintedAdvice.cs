@@ -2,12 +2,15 @@ using System.Text.RegularExpressions;
 
 namespace Quorum.Testing;
 
-/// <summary>A line of advice as a person reads it: the edits that it names, its first command, and those after a "then".</summary>
-/// <param name="Commands">Without <c>./build.sh</c>.</param>
+/// <summary>
+/// A line of Quorum's advice, parsed into the steps that a user would follow: its file edits, its first command, and each command after
+/// "then" or "then run".
+/// </summary>
+/// <param name="Commands">The command lines, without <c>./build.sh</c>.</param>
 internal sealed partial record PrintedAdvice(string Line, IReadOnlyList<string> Commands)
 {
-    /// <returns>The first line behind an arrow that has a command; null when there is none. Showing a page does not count.</returns>
-    /// <param name="passedOver">A line with any of these words does not count either.</param>
+    /// <returns>The first line that starts with an arrow and contains a command other than Docs, or null if there is none.</returns>
+    /// <param name="passedOver">Lines that contain any of these phrases are skipped.</param>
     public static PrintedAdvice? First(string printed, params string[] passedOver) => printed.Split('\n')
         .Where(line => line.TrimStart().StartsWith('→'))
         .Where(line => !passedOver.Any(words => line.Contains(words, StringComparison.Ordinal)))
@@ -18,26 +21,30 @@ internal sealed partial record PrintedAdvice(string Line, IReadOnlyList<string> 
         ]))
         .FirstOrDefault(advice => advice.Commands.Count > 0);
 
-    /// <summary>Returns the words of each command in a text, wherever it stands.</summary>
+    /// <summary>Returns the arguments of every command that appears anywhere in a text.</summary>
     public static IReadOnlyList<string[]> AllCommands(string text) => [.. Command.Matches(text).Select(Typed).Select(Words)];
 
-    /// <summary>As a shell splits them.</summary>
+    /// <summary>Splits a command line into arguments, as a shell does.</summary>
     public static string[] Words(string command) => [.. Word.Matches(command).Select(match => match.Value.Trim('\''))];
 
-    /// <summary>Does what "git switch", "copy A to B", "set NAME to VALUE in FILE" and "put KEY=VALUE into InfraOptions" say.</summary>
+    /// <summary>
+    /// Applies the edits that the advice describes: <c>git switch</c>, <c>copy A to B</c>, <c>set NAME to VALUE in FILE</c> and <c>set
+    /// "key": ["a", "b"] in InfraOptions in FILE</c>.
+    /// </summary>
     public void Edit(Lab lab)
     {
         if (Switch.Match(Line) is { Success: true } switched) lab.Git("switch", "--detach", switched.Groups["commit"].Value);
         foreach (Match copy in Copy.Matches(Line)) File.Copy(lab.At(copy.Groups["from"].Value), lab.At(copy.Groups["to"].Value));
         foreach (Match set in Set.Matches(Line)) lab.Set(set.Groups["name"].Value, set.Groups["value"].Value, set.Groups["file"].Value);
-        foreach (Match put in Put.Matches(Line)) lab.PutOption(put.Groups["key"].Value, put.Groups["value"].Value);
+        foreach (Match put in Put.Matches(Line))
+            lab.PutOption(put.Groups["key"].Value, string.Join(',', put.Groups["item"].Captures.Select(item => item.Value)));
     }
 
     private static string Typed(Match command) => command.Groups["words"].Value.Trim().TrimEnd('.', ':');
 
     [GeneratedRegex(
-        @"(?<then>then:? )?(git switch --detach \w+ && )?\./build\.sh(?! Docs)(?<words>( ([A-Z][A-Za-z]+\b|'?/[^\s,;]+"
-        + @"|--[a-z-]+( (?!finishes it)('[^']*'|[^\s,;'-][^\s,;)]*(?<!:)))?))+)")]
+        @"(?<then>then:? (run )?)?(git switch --detach \w+ && )?\./build\.sh(?! Docs)(?<words>( ([A-Z][A-Za-z]+\b|'?/[^\s,;]+"
+        + @"|--[a-z-]+( (?!finishes )('[^']*'|[^\s,;'-][^\s,;)]*(?<!:)))?))+)")]
     private static partial Regex Command { get; }
 
     [GeneratedRegex(@"'[^']*'|\S+")]
@@ -52,6 +59,6 @@ internal sealed partial record PrintedAdvice(string Line, IReadOnlyList<string> 
     [GeneratedRegex(@"set (?<name>[A-Z]\w+) to (?<value>\S+) in (?<file>\.nuke/\S+\.json)")]
     private static partial Regex Set { get; }
 
-    [GeneratedRegex(@"put (?<key>\w+)=(?<value>\S+) into InfraOptions in \.nuke/")]
+    [GeneratedRegex("""set "(?<key>\w+)": \["(?<item>[^"]+)"(, "(?<item>[^"]+)")*\] in InfraOptions in \.nuke/""")]
     private static partial Regex Put { get; }
 }

@@ -1,6 +1,6 @@
 namespace Quorum.Testing;
 
-/// <summary>A promise that did not hold.</summary>
+/// <summary>Thrown when a test finds that one of Quorum's guarantees was violated.</summary>
 internal sealed class PromiseBrokenException(string message) : Exception(message)
 {
     public static void Require(bool holds, string otherwise)

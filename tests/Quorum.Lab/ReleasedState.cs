@@ -11,12 +11,13 @@ using Quorum.LocalCloud.Ssm;
 namespace Quorum.Testing;
 
 /// <summary>
-/// Unpacks what a release has stored. Its nodes' certificates last a year, and a process has the real clock. So the copy's
-/// certificates are signed again, with the age that they had when the state was stored. Keys, names and extensions stay.
+/// Unpacks the state that an earlier release stored. Node certificates expire after a year, and these tests use the real clock. The
+/// unpacked certificates are therefore re-signed to be as old today as they were when stored. Their keys, names and extensions are
+/// unchanged.
 /// </summary>
 internal sealed partial class ReleasedState
 {
-    /// <summary>Most teams update from this release, so CI tests that update. The scheduled tier tests the others.</summary>
+    /// <summary>Most teams update from this release, so CI tests that update. The scheduled tests cover older releases.</summary>
     public const string Newest = "24e674f2";
 
     private const string Part = "ssm";
@@ -26,19 +27,21 @@ internal sealed partial class ReleasedState
     /// <summary>The parameters that exist, by their key in the journal.</summary>
     private readonly Dictionary<string, Parameter> _parameters = [];
 
-    /// <summary>Two parameters have the CA's certificate, and each signature of it would be another.</summary>
+    /// <summary>
+    /// A cache of re-signed certificates. The CA's certificate is in two parameters, and signing it twice would make them differ.
+    /// </summary>
     private readonly Dictionary<string, string> _later = [];
 
     private ReleasedState(string folder) => _box = new(Path.Combine(folder, "ssm.key"));
 
-    /// <param name="checkout">It gets the state in <c>.nuke/temp</c>.</param>
+    /// <param name="checkout">The checkout whose <c>.nuke/temp</c> folder receives the state.</param>
     public static void Unpack(string archive, string checkout)
     {
         var temporary = Directory.CreateDirectory(Path.Combine(checkout, ".nuke", "temp")).FullName;
         using (var files = new GZipStream(File.OpenRead(archive), CompressionMode.Decompress))
             TarFile.ExtractToDirectory(files, temporary, overwriteFiles: false);
 
-        // The process id in it is of another machine, and the clean-up must not kill whoever has it here.
+        // The stored process id comes from another machine. Delete it, so that the clean-up does not kill an unrelated process.
         var cloud = Path.Combine(temporary, "local", "local");
         File.Delete(Path.Combine(cloud, "pid"));
 

@@ -2,13 +2,13 @@ using Quorum.Rollout;
 
 namespace Quorum.Testing;
 
-/// <summary>When one set of slots began each part of its restart. The parts follow each other without a gap.</summary>
+/// <summary>The start time of each phase in the restart of one set of slots. The phases follow each other without gaps.</summary>
 /// <param name="Marks">The start of each of <see cref="Parts"/>, then the end of the last one.</param>
 internal sealed record RestartTimes(string Slots, IReadOnlyList<DateTimeOffset> Marks)
 {
     /// <summary>
-    /// Until the stop is asked for; until the node is gone; until the last Java process exists; until all nodes are members; until the
-    /// cluster is green; until the next set begins.
+    /// The phases of a restart. Drain lasts until the stop request, stop until the node is gone, start until the last Java process exists,
+    /// join until all nodes are members, recovery until the cluster is green, and the rest until the next set begins.
     /// </summary>
     public static IReadOnlyList<string> Parts { get; } = ["drain", "stop", "start", "join", "recovery", "the rest"];
 
@@ -34,7 +34,9 @@ internal sealed record RestartTimes(string Slots, IReadOnlyList<DateTimeOffset> 
         }
     }
 
-    /// <summary>A part that was not seen takes no time, so the parts always add up to the whole.</summary>
+    /// <summary>
+    /// Clamps the timestamps into order. A phase that was not observed lasts zero seconds, so the phases always add up to the total.
+    /// </summary>
     internal static RestartTimes InOrder(string slots, params DateTimeOffset[] marks) =>
         new(slots, [.. marks.Select((_, index) => marks[..(index + 1)].Max()).Select(mark => mark < marks[^1] ? mark : marks[^1])]);
 }

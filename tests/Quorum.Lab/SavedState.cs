@@ -1,10 +1,10 @@
 namespace Quorum.Testing;
 
 /// <summary>The files of a checkout whose embedded AWS was stopped.</summary>
-/// <param name="Time">When the embedded AWS starts again, if its clock is virtual.</param>
+/// <param name="Time">The time to which a virtual clock is set when this state is restored.</param>
 internal sealed record SavedState(IReadOnlyList<string> Folders, IReadOnlyList<SavedState.SavedFile> Files, DateTimeOffset Time)
 {
-    /// <summary>Every checkout has the same links in this folder, and they stay.</summary>
+    /// <summary>The folder that a restore does not delete, because every checkout has the same symbolic links in it.</summary>
     private const string Linked = "infra";
 
     private static readonly EnumerationOptions WithoutLinks =
@@ -18,7 +18,7 @@ internal sealed record SavedState(IReadOnlyList<string> Folders, IReadOnlyList<S
         return new([.. folders], [.. files], time);
     }
 
-    /// <summary>Gives a checkout these files, and no others.</summary>
+    /// <summary>Replaces all files of a checkout with the saved files.</summary>
     public void WriteTo(string root)
     {
         foreach (var folder in Directory.GetDirectories(root).Where(folder => Path.GetFileName(folder) != Linked))

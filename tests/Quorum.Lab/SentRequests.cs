@@ -9,7 +9,7 @@ using Quorum.Aws;
 
 namespace Quorum.Testing;
 
-/// <summary>Keeps what the SDK's clients of this process send to one endpoint, until it is disposed.</summary>
+/// <summary>Records the requests that this process's AWS SDK clients send to one endpoint, until the recorder is disposed.</summary>
 internal sealed class SentRequests : IRuntimePipelineCustomizer, IDisposable
 {
     public SentRequests(string endpoint)
@@ -22,7 +22,7 @@ internal sealed class SentRequests : IRuntimePipelineCustomizer, IDisposable
 
     public ConcurrentQueue<(string Service, string Operation, JsonNode Request)> All { get; } = new();
 
-    /// <summary>The operations whose requests the pipeline's code names.</summary>
+    /// <summary>Returns the AWS operations whose request types Quorum's code references.</summary>
     public static IReadOnlyList<string> Possible()
     {
         using var assembly = new PEReader(File.OpenRead(typeof(AwsClients).Assembly.Location));

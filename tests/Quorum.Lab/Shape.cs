@@ -1,10 +1,12 @@
 namespace Quorum.Testing;
 
-/// <summary>What a lab has when a story begins. On simulated nodes, each shape is made once in a process and saved.</summary>
-/// <param name="Parameters">What the parameters file has before the first step, beside the lab's own.</param>
+/// <summary>
+/// The initial state of a lab for a scenario. With simulated nodes, each state is created once per process and then reused.
+/// </summary>
+/// <param name="Parameters">Parameters that are set before the first step, in addition to the lab's defaults.</param>
 internal sealed record Shape((string Name, string Value)[] Parameters, (string Name, Func<Lab, Task> Take)[] Steps)
 {
-    /// <summary>A checkout of three slots, in which nothing has ever run.</summary>
+    /// <summary>A checkout that is configured for three slots, and in which no command has run yet.</summary>
     public static Shape Empty { get; } = new([], []);
 
     public static Shape Deployed { get; } = Empty.Then("deployed", lab => lab.MustAsync("Deploy"));
@@ -12,12 +14,12 @@ internal sealed record Shape((string Name, string Value)[] Parameters, (string N
     /// <summary>A green cluster with the index <see cref="Lab.Books"/> and a snapshot of it.</summary>
     public static Shape Settled { get; } = Empty.With(("VolumeSize", "20")).Then("settled", SettleAsync);
 
-    /// <summary>Shapes with the same key are the same.</summary>
+    /// <summary>The cache key. Shapes with the same key share one saved state.</summary>
     public string Key => $"{string.Join(' ', Parameters)} {string.Join(' ', Steps.Select(step => step.Name))}";
 
     public Shape With(params (string Name, string Value)[] parameters) => this with { Parameters = [.. Parameters, .. parameters] };
 
-    /// <param name="step">It must leave a green cluster.</param>
+    /// <param name="step">The setup step, which must leave the cluster green.</param>
     public Shape Then(string name, Func<Lab, Task> step) => this with { Steps = [.. Steps, (name, step)] };
 
     private static async Task SettleAsync(Lab lab)

@@ -3,12 +3,12 @@ using System.Text.RegularExpressions;
 
 namespace Quorum.Testing;
 
-/// <summary>Runs what follows <c>./build.sh</c> on a line of a page.</summary>
+/// <summary>Runs a command line from a documentation page. The line excludes <c>./build.sh</c>.</summary>
 internal delegate Task<(bool Succeeded, string Output)> RunLine(string line);
 
 /// <summary>
-/// Follows a page of <c>docs/tasks</c> from top to bottom. Its files are written, its commands must succeed, and each line that it
-/// shows must have been printed since the last file or output. In such a line, <c>…</c> stands for anything.
+/// Follows a page of <c>docs/tasks</c> from top to bottom: writes its files, runs its commands, and checks its sample output. Each sample
+/// line must have been printed since the page's previous file or sample. In a sample, <c>…</c> matches any text.
 /// </summary>
 /// <param name="root">A checkout. Its profiles are pointed at the embedded AWS, and nothing else differs from the page.</param>
 internal sealed partial class TaskPage(string root, RunLine run)

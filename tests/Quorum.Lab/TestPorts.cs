@@ -5,7 +5,7 @@ namespace Quorum.Testing;
 /// <summary>Finds ports for servers that a test starts later.</summary>
 internal static class TestPorts
 {
-    // The system gives higher ports to outgoing connections. One of those could take the port before the server does.
+    // Stay below the ephemeral port range, where an outgoing connection could take the port before the server does.
     private const int First = 20_000, Last = 32_000;
 
     public static int Free()

@@ -9,8 +9,8 @@ using CopyState = Quorum.Models.Elasticsearch.CopyState;
 namespace Quorum.Testing;
 
 /// <summary>
-/// What a healthy production cluster and its account do all day, by seed. Any story in memory can begin it, and it lasts until it is
-/// disposed of. It excuses nothing.
+/// Generates seeded background load that resembles a healthy production cluster and its AWS account. Any in-memory scenario can start the
+/// load, which runs until it is disposed. All of the scenario's assertions must still hold under load.
 /// </summary>
 internal sealed class Weather : IAsyncDisposable
 {
@@ -30,22 +30,24 @@ internal sealed class Weather : IAsyncDisposable
 
     private Weather(Lab lab, ulong seed) => (_lab, _random) = (lab, new(seed));
 
-    /// <summary>How often each thing has happened.</summary>
+    /// <summary>The number of events of each kind that have occurred.</summary>
     public Dictionary<string, int> Events { get; } = [];
 
-    /// <summary>Nothing new begins while this is set. A story of months needs such pauses, because each event costs real time.</summary>
+    /// <summary>Pauses new events while set. A scenario that spans months needs such pauses, because each event costs real time.</summary>
     public bool IsCalm { get; set; }
 
     private ClusterModel Model => _lab.World.Get<SimulatedNodes>().Model;
 
-    /// <summary>Brings only AWS's rate limits and the tunnel's speed, for a story whose cluster must stay empty or is not there.</summary>
+    /// <summary>
+    /// Enables only AWS rate limits and the tunnel's bandwidth limit, for scenarios whose cluster must stay empty or does not exist.
+    /// </summary>
     public static Weather AroundTheCluster(Lab lab)
     {
         (lab.Conditions.LimitsRates, lab.Conditions.TunnelRate) = (true, TunnelRate);
         return new(lab, 0);
     }
 
-    /// <summary>It returns when the cluster has its large indices, and their copies move.</summary>
+    /// <summary>Starts the background load, and returns once the large indices exist and their shards are relocating.</summary>
     public static async Task<Weather> BeginAsync(Lab lab, ulong seed)
     {
         _ = AroundTheCluster(lab);
@@ -106,7 +108,7 @@ internal sealed class Weather : IAsyncDisposable
         if (OneOf(Own(state)) is { } index && Model.Write(state.Master!, OneOf(index.Shards)!) == WriteOutcome.Acknowledged) Count("write");
     }
 
-    /// <summary>Each volume copies at a rate of its own, also one that has just come.</summary>
+    /// <summary>Starts shard relocations. Each volume, including a newly added one, gets its own random transfer rate.</summary>
     private void Move(ClusterState state)
     {
         foreach (var node in state.Nodes.Where(each => each.Volume.BytesPerSecond == long.MaxValue))
@@ -123,7 +125,7 @@ internal sealed class Weather : IAsyncDisposable
         static bool IsAtRest(ShardGroup shard) => shard.Copies.TrueForAll(copy => copy.State == CopyState.Started);
     }
 
-    /// <summary>Each new index is merged for as long as it lives, and the oldest one is deleted.</summary>
+    /// <summary>Creates an index that stays in ILM's force merge step, and deletes the oldest such index.</summary>
     private void RollOver(ClusterState state)
     {
         var name = $"{Prefix}rolled-{Events.GetValueOrDefault("rollover")}";
@@ -142,7 +144,7 @@ internal sealed class Weather : IAsyncDisposable
         if (Model.DeleteIndex(state.Master!, oldest.Name) == UpdateOutcome.Done) Count("deletion");
     }
 
-    /// <summary>As for another tier, a copy must leave its node and may not return to it.</summary>
+    /// <summary>Simulates a move to another tier, by excluding a shard copy's current node with an allocation filter.</summary>
     private void ChangeTier(ClusterState state)
     {
         if (state.Indices.Find(each => each.Name == $"{Prefix}large-0") is not { } index) return;
@@ -175,7 +177,7 @@ internal sealed class Weather : IAsyncDisposable
         }
         catch (Exception away) when (away is ElasticsearchException or StageException)
         {
-            // A node that was asked has just stopped, or the command has taken the cluster down.
+            // The node that received the request has just stopped, or the command under test has shut the cluster down.
         }
     }
 

@@ -5,7 +5,7 @@ namespace Infra.Tests.Graph;
 
 public sealed class FirstWeekGraphTests
 {
-    /// <summary>The law: the test alarm goes exactly where every other alarm goes.</summary>
+    /// <summary>Checks that the test alarm notifies exactly the same topics as every other alarm.</summary>
     [Fact]
     public async Task Alarms_WithMailsAndATeamsTopic_AllNotifyBoth()
     {

@@ -4,7 +4,7 @@ namespace Infra.Tests.Graph;
 
 public sealed class PrivateZoneTests
 {
-    /// <summary>A resolver remembers "no such name" for the lesser of the SOA record's TTL and its last field.</summary>
+    /// <summary>A DNS resolver caches NXDOMAIN for the SOA record's TTL or its last field, whichever is smaller.</summary>
     [Fact]
     public async Task MissingName_FromTheFirstBootOn_IsRememberedForSecondsOnly()
     {
@@ -15,7 +15,7 @@ public sealed class PrivateZoneTests
         var lastField = int.Parse(soa.Texts("records").Single().Split(' ')[^1], CultureInfo.InvariantCulture);
         Assert.InRange(Math.Min(soa.Number("ttl")!.Value, lastField), 1, 10);
         Assert.Equal(Configs.Small.DnsZone, soa.Text("name"));
-        // Route 53 makes the record together with the zone.
+        // Route 53 creates the SOA record together with the zone, so the stack must overwrite the record.
         Assert.True(soa.Flag("allowOverwrite"));
         Assert.All(graph.OfType("aws:autoscaling/group:Group"), group => Assert.Contains(soa.Urn, group.Dependencies));
     }

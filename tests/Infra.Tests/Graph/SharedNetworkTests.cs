@@ -4,7 +4,7 @@ using Quorum.Provisioning;
 
 namespace Infra.Tests.Graph;
 
-/// <summary>What the cluster's machines and the VPC's other workloads need of the network.</summary>
+/// <summary>Checks that the network serves both the cluster's instances and the VPC's other workloads.</summary>
 public sealed class SharedNetworkTests
 {
     private const string None = "no matching EC2 VPC Endpoint found";

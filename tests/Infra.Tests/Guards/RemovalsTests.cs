@@ -14,7 +14,7 @@ public sealed class RemovalsTests
     [InlineData("1h", "vault", "4h", "")]
     [InlineData("3h", "vault", "6h", "take fewer snapshots: 2h → 3h")]
     [InlineData("2h", "vault", "8h", "take fewer backups: 6h → 8h")]
-    [InlineData("2h", "vault-2", "6h", "end the backups in vault")]
+    [InlineData("2h", "vault-2", "6h", "stop the backups to bucket vault")]
     public async Task Snapshots_RarerOrInAnotherBucket_AreARemoval(string interval, string bucket, string backupInterval, string expected)
     {
         var stack = await Configs.Small.GraphAsync();
@@ -40,7 +40,7 @@ public sealed class RemovalsTests
 
     [Fact]
     public async Task SshNetwork_Replaced_IsAChangeOfAccess() => Assert.Equal(
-        "shut out 203.0.113.0/24; let in 203.0.113.0/25",
+        "block access from 203.0.113.0/24; allow access from 203.0.113.0/25",
         Describe(await Configs.Full.GraphAsync(), Configs.Full with { BastionSshCidr = "203.0.113.0/25" }));
 
     private static InfraConfig Saving(string interval, string bucket, string backupInterval) =>

@@ -5,7 +5,7 @@ using Quorum.Stack.Graph;
 
 namespace Infra.Tests.Guards;
 
-/// <summary>A name that only resembles ours proves no ownership and gives no consent.</summary>
+/// <summary>Checks that ownership and --allow both require an exact name. A similar name is not enough.</summary>
 public sealed class SimilarNameTests
 {
     private const string Role = "aws:iam/role:Role";

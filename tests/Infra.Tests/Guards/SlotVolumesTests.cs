@@ -44,7 +44,7 @@ public sealed class SlotVolumesTests
 
         var refusal = await Assert.ThrowsAsync<StageException>(() => AdoptAsync("allow=restored-es-a1-data"));
 
-        Assert.Contains("vol-es-a2 has the data of", refusal.Message);
+        Assert.Contains("vol-es-a2 was restored from", refusal.Message);
         Assert.Equal(2, (await AdoptAsync("allow=restored-es-a1-data+restored-es-a2-data")).Count);
     }
 

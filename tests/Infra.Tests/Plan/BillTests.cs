@@ -25,13 +25,13 @@ public sealed class BillTests
 
     [Fact]
     public async Task Change_OfTheType_ShowsBothAndTheirSum() => Assert.StartsWith(
-        "+ 235 USD a month: 3 × r7g.large\n- 210 USD a month: 3 × m6i.large\nIn all: + 24 USD a month; from ",
+        "+ 235 USD a month: 3 × r7g.large\n- 210 USD a month: 3 × m6i.large\nTotal change: + 24 USD a month; from ",
         await ChangeAsync(Configs.Small, Graviton));
 
     [Fact]
     public async Task Change_GrownAndFasterVolumes_CountsWhatIsNotFree() => Assert.StartsWith(
-        "+ 360 USD a month: 4,500 GiB of gp3 volumes\n+ 15 USD a month: 3,000 IOPS over the free ones\n"
-            + "+ 3.00 USD a month: 75 MiB/s over the free ones\nIn all: + 378 USD a month",
+        "+ 360 USD a month: 4,500 GiB of gp3 volumes\n+ 15 USD a month: 3,000 IOPS above the gp3 baseline\n"
+            + "+ 3.00 USD a month: 75 MiB/s above the gp3 baseline\nTotal change: + 378 USD a month",
         await ChangeAsync(Configs.Small, Configs.Small with { VolumeSize = 1600, VolumeIops = 4000, VolumeThroughput = 150 }));
 
     [Fact]
@@ -52,7 +52,7 @@ public sealed class BillTests
         Assert.StartsWith("+ 36 USD a month: 1 × Kibana\n", change);
     }
 
-    /// <summary>Kibana's image is for the first of the platforms.</summary>
+    /// <summary>If several image platforms are configured, Kibana uses the first.</summary>
     [Theory]
     [InlineData("r7g.large", "linux/arm64", "28.84  1 × Kibana")]
     [InlineData("r7g.large", "linux/amd64+linux/arm64", "36.04  1 × Kibana")]
@@ -73,10 +73,11 @@ public sealed class BillTests
         var (before, after) = (await Configs.Small.GraphAsync(), await Graviton.GraphAsync());
 
         Assert.Matches(
-            @"^A month costs at least \d+ USD in us-east-1, without 3 × r7g.large:\n +\?  3 × r7g.large: its price is not known\n",
+            @"^A month costs at least \d+ USD in us-east-1, not including 3 × r7g.large:\n +\?  3 × r7g.large: its price is not known\n",
             Bill.Render(after, WithoutGraviton));
         Assert.Matches(
-            @"^\+ an unknown amount: 3 × r7g.large\n- 210 .*\nIn all: - 210 USD a month, without 3 × r7g.large; from \d+ USD to at least ",
+            @"^\+ an unknown amount: 3 × r7g.large\n- 210 .*\n"
+                + @"Total change: - 210 USD a month, not including 3 × r7g.large; from \d+ USD to at least ",
             Bill.RenderChange(before, after, WithoutGraviton));
         Assert.StartsWith("A month costs an unknown amount", Bill.Render(after, Prices.Table with { Of = _ => null }));
     }

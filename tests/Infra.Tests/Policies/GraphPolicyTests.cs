@@ -89,7 +89,7 @@ public sealed class GraphPolicyTests
         Set(json, "ecs-cluster", "tags", null);
         Assert.Equal(
             [
-                "DeletionProtected: ecs-cluster: can be deleted by mistake",
+                "DeletionProtected: ecs-cluster: is not protected against deletion",
                 "TagsComplete: ecs-cluster: lacks the tag Name and quorum:cluster",
             ],
             GraphPolicies.Check(ResourceGraph.Parse(json.ToJsonString())).Select(finding => finding.ToString()));

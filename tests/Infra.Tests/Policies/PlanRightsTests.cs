@@ -1,9 +1,9 @@
 namespace Infra.Tests.Policies;
 
-/// <summary>A pull request's plan runs the program with the nightly role.</summary>
+/// <summary>Checks that the nightly role can run the Pulumi program, because a pull request's Plan uses that role.</summary>
 public sealed class PlanRightsTests
 {
-    /// <summary>What the provider calls for each lookup, read in its sources.</summary>
+    /// <summary>The AWS actions that the provider calls for each lookup, according to its source code.</summary>
     private static readonly Dictionary<string, string[]> Calls = new()
     {
         ["getAvailabilityZones"] = ["ec2:DescribeAvailabilityZones"],

@@ -5,17 +5,17 @@ using Quorum.Provisioning;
 
 namespace Infra.Tests.Policies;
 
-/// <summary>Every policy of every graph fits into IAM's limit for its kind, and leaves room for the next right.</summary>
+/// <summary>Checks that every policy stays within AWS's size limit for its type, with room for future permissions.</summary>
 public sealed class PolicySizeTests
 {
     private const int Managed = 6144, InlineOfARole = 10_240, Trust = 2048, OfAKey = 32_768, OfABucket = 20_480, OfATopic = 30_720;
 
-    /// <summary>A twelfth of a managed policy is two statements of the usual length.</summary>
+    /// <summary>One twelfth of each limit must stay free. In a managed policy, that is room for two typical statements.</summary>
     private const int FreeShare = 12;
 
     private const string Region = "ap-southeast-2";
 
-    /// <summary>Each name is as long as the settings, AWS or GitHub let it be.</summary>
+    /// <summary>A configuration in which each name has the maximum length that Quorum, AWS or GitHub allows.</summary>
     private static readonly InfraConfig Longest = Configs.LongestNames with
     {
         Region = Region,
@@ -56,7 +56,10 @@ public sealed class PolicySizeTests
         RestoreKeys = [config.RestoreKeys[0]],
     };
 
-    /// <summary>Finds the policies by their content, so that a new kind fails until its limit is written down here.</summary>
+    /// <summary>
+    /// Returns the size and limit of each policy. Policies are detected by their content, so a new policy type fails the test until its
+    /// limit is added to this class.
+    /// </summary>
     private static IEnumerable<(string Name, int Length, int Limit)> Sizes(ResourceGraph graph) =>
         from resource in graph.Resources
         from input in resource.Inputs.EnumerateObject()

@@ -68,5 +68,5 @@ public sealed class RestoreRightsTests
 
     [Fact]
     public void Source_WithoutRights_NamesTheOption() =>
-        Assert.Contains("restoreFrom=", Assert.Throws<StageException>(() => new RestoreSource("quorum", Second)).WayOut);
+        Assert.Contains("add \"restoreFrom\": [\"", Assert.Throws<StageException>(() => new RestoreSource("quorum", Second)).WayOut);
 }

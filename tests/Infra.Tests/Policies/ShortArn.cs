@@ -1,6 +1,8 @@
 namespace Infra.Tests.Policies;
 
-/// <summary>The pages leave out the usual beginning of an ARN: that of the action's own service, in this account and region.</summary>
+/// <summary>
+/// Converts ARNs to and from the documentation's short form, which omits the prefix with the action's service, the region and the account.
+/// </summary>
 internal static class ShortArn
 {
     public static string Of(string arn, string action)

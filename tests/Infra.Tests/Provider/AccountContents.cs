@@ -3,8 +3,8 @@ using System.Text.RegularExpressions;
 
 namespace Infra.Tests.Provider;
 
-/// <summary>All that the provider has read from the account, including the attributes that a plan does not compare.</summary>
-/// <param name="Lines">Each is <c>resource/attribute = value</c>.</param>
+/// <summary>Every attribute that the provider has read from the account, even if a plan does not compare it.</summary>
+/// <param name="Lines">One line per attribute, in the form <c>resource/attribute = value</c>.</param>
 internal sealed record AccountContents(IReadOnlyList<string> Lines)
 {
     public static AccountContents Of(JsonNode plan) => new(

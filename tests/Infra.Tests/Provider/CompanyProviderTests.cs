@@ -58,7 +58,8 @@ public sealed class CompanyProviderTests : IAsyncLifetime
 
         var withoutThePath = await _account.PlanAsync(considerate with { IamPath = "/" });
         Assert.Contains(withoutThePath, step => step is { Action: "replace", Name: "role-instance" });
-        Assert.Equal([$"the zone's association with {vpc}", "the DNS name theirs.quorum-test.internal"], await ForeignAsync(config));
+        Assert.Equal(
+            [$"the hosted zone's association with {vpc}", "the DNS name theirs.quorum-test.internal"], await ForeignAsync(config));
     }
 
     [Fact]
@@ -77,10 +78,10 @@ public sealed class CompanyProviderTests : IAsyncLifetime
         var refusal = await Assert.ThrowsAsync<StageException>(
             () => fit.RequireAsync(StackState.Missing.Graph, new Progress<StageProgress>(), default));
 
-        Assert.Matches(@"(?s)DNS servers \(10.1.1.1\).*does not admit Auto Scaling.*has no ami-", refusal.Message);
+        Assert.Matches(@"(?s)DNS servers \(10.1.1.1\).*cannot be used by Auto Scaling.*has no AMI ami-", refusal.Message);
     }
 
-    /// <returns>The id of their VPC.</returns>
+    /// <returns>The id of the other team's VPC.</returns>
     private async Task<string> AddWhatOthersDoAsync()
     {
         var tags = new[] { new { Key = RobotsKey, Value = "daily" } };

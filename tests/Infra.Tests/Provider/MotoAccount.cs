@@ -11,8 +11,8 @@ namespace Infra.Tests.Provider;
 internal sealed record NeededRight(string Action, string Resource, Dictionary<string, string> Context);
 
 /// <summary>
-/// An account in moto, to which OpenTofu applies our graph with Terraform's AWS provider. Pulumi's provider wraps that
-/// code, so it shows what is refused, replaced or planned away. No rights are enforced, and no instance runs.
+/// A mock AWS account in moto. OpenTofu applies Quorum's resource graph to it with Terraform's AWS provider. Pulumi's provider wraps the
+/// same code, so the results show what Pulumi would reject, replace or remove. The account enforces no permissions and runs no instances.
 /// </summary>
 internal sealed class MotoAccount : IDisposable
 {
@@ -33,17 +33,17 @@ internal sealed class MotoAccount : IDisposable
         var server = Path.Combine(ProcessRun.Repository, "tests", "Infra.Tests", "Provider", "start-moto.py");
         _moto = Process.Start(Start("python/bin/python", server, "--host", "127.0.0.1", "--port", $"{_port}"))!;
 
-        // Moto logs each request, and would stop at a full pipe.
+        // Moto logs each request, and would block on a full pipe if nothing read its output.
         _moto.BeginOutputReadLine();
         _moto.BeginErrorReadLine();
     }
 
     public string Url => $"http://127.0.0.1:{_port}";
 
-    /// <summary>What the last plan has found in the account, before its steps.</summary>
+    /// <summary>The account's contents as the last plan read them, before that plan was applied.</summary>
     public AccountContents Contents { get; private set; } = new([]);
 
-    /// <param name="owner">Gives the account's id and the region.</param>
+    /// <param name="owner">The configuration that provides the account id and the region.</param>
     public static async Task<MotoAccount> StartAsync(InfraConfig owner)
     {
         Assert.SkipUnless(File.Exists(Path.Combine(Tools, "installed")), $"{Installer} installs OpenTofu, the provider and moto.");
@@ -61,7 +61,7 @@ internal sealed class MotoAccount : IDisposable
     }
 
     /// <summary>Reads the account again, and compares it with the graph of this configuration.</summary>
-    /// <param name="refresh">False goes by the state alone.</param>
+    /// <param name="refresh">If false, the plan uses only the saved state and does not read the account.</param>
     public async Task<List<PlannedStep>> PlanAsync(InfraConfig config, bool refresh = true)
     {
         _folder.Write("graph.tf.json", new TofuFile(await ProgramRun.OfAsync(config), _schema).Write());
@@ -76,33 +76,35 @@ internal sealed class MotoAccount : IDisposable
     {
         var steps = await PlanAsync(config, refresh);
 
-        // The provider mostly sleeps between its looks.
+        // High parallelism is cheap, because the provider spends most of its time sleeping between polls.
         await TofuAsync("apply", "-parallelism=40", "-concise", "plan");
         return steps;
     }
 
-    /// <summary>Returns what the provider knows of an applied resource, such as its <c>id</c> and <c>arn</c>.</summary>
+    /// <summary>Returns the attributes of an applied resource, such as its <c>id</c> and <c>arn</c>, from the state.</summary>
     public JsonNode Applied(string name)
     {
         var resources = JsonNode.Parse(File.ReadAllText(_folder.At("terraform.tfstate")))!["resources"]!.AsArray();
         return resources.Single(resource => $"{resource!["name"]}" == name)!["instances"]![0]!["attributes"]!;
     }
 
-    /// <summary>Puts another resource of the account in the place of an applied one, as an adoption does.</summary>
-    /// <param name="address">OpenTofu's type and name.</param>
+    /// <summary>Imports an existing resource into the state in place of an applied resource, as Quorum's adoption does.</summary>
+    /// <param name="address">The resource's OpenTofu address, in the form <c>type.name</c>.</param>
     public async Task AdoptAsync(string address, string id)
     {
         await TofuAsync("state", "rm", address);
         await TofuAsync("import", address, id);
     }
 
-    /// <summary>Returns the rights that the calls since the last time have needed.</summary>
+    /// <summary>Returns the permissions that the recorded AWS calls required, and clears the recording.</summary>
     public List<NeededRight> TakeRights() => Take<NeededRight>("rights.jsonl");
 
-    /// <summary>Returns the fields that were sent since the last time.</summary>
+    /// <summary>Returns the recorded request fields, and clears the recording.</summary>
     public List<SentField> TakeFields() => Take<SentField>("fields.jsonl");
 
-    /// <summary>Calls AWS as somebody else would, by boto3's names: <c>CallAsync("ec2", "create_vpc", new { CidrBlock })</c>.</summary>
+    /// <summary>
+    /// Calls the mock account through boto3, bypassing the stack: <c>CallAsync("ec2", "create_vpc", new { CidrBlock })</c>.
+    /// </summary>
     public async Task<JsonNode> CallAsync(string service, string operation, object request)
     {
         const string script = """
@@ -167,7 +169,7 @@ internal sealed class MotoAccount : IDisposable
         {
             ["HOME"] = _folder.Path,
             ["AWS_ENDPOINT_URL"] = Url,
-            // Some clients put a prefix before the endpoint's host. With moto as their proxy, they too stay on this machine.
+            // Some clients add a prefix to the endpoint's host name. Using moto as the proxy keeps their requests on this machine.
             ["HTTP_PROXY"] = Url,
             ["HTTPS_PROXY"] = Url,
             ["NO_PROXY"] = "127.0.0.1",

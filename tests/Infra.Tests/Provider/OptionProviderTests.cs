@@ -5,15 +5,18 @@ using Quorum.Stack.Engines;
 namespace Infra.Tests.Provider;
 
 /// <summary>
-/// Switches options on and off. An apply takes minutes, so they change together, in two layers: deleting a balancer would hide
-/// what its own options have left behind.
+/// Switches infrastructure options on and off. An apply takes minutes, so many options change at once. The load balancers are switched in a
+/// separate step, because deleting a load balancer would hide anything that its options left behind.
 /// </summary>
 [Trait(Tier.Name, Tier.Scheduled)]
 public sealed class OptionProviderTests
 {
     private static readonly InfraConfig Bare = Configs.Small with { LoadBalancer = false, Bastion = false, NatGateways = "one" };
 
-    /// <summary>A launch template keeps its image until another is pinned, and AWS never takes a version number back.</summary>
+    /// <summary>
+    /// Attributes that are not expected to revert: a launch template keeps its AMI until another AMI is pinned, and version numbers only
+    /// increase.
+    /// </summary>
     private static readonly string[] KeptOnPurpose = ["-template/image_id = ", "/(latest_|default_)?version = "];
 
     private readonly SortedSet<string> _unlisted = new(StringComparer.Ordinal);
@@ -44,7 +47,7 @@ public sealed class OptionProviderTests
         ];
         Assert.True(problems is [], string.Join('\n', problems));
 
-        // The data slots have left the balancer, which stayed.
+        // The load balancer still existed, but the data slots were detached from it.
         var targets = groups.Where(group => group.TargetGroups.Count > 0).Select(group => group.Slot);
         Assert.Equal(["es-front-a1", "es-front-b1", "es-front-c1"], targets.Order());
         Assert.DoesNotContain(groups, group => group.LaunchesSpot);
@@ -69,7 +72,7 @@ public sealed class OptionProviderTests
             if (steps.Any(step => watched.Contains(step.Type.Split(':')[^1]))) left.Add(key.Name);
         }
 
-        // A cluster cannot change its iamPath, and ZoneProviderTests exchanges a zone.
+        // Two options are exempt: a cluster cannot change iamPath, and ZoneProviderTests covers zoneLetters.
         Assert.Equal("iamPath zoneLetters", string.Join(' ', left.Order()));
     }
 
@@ -103,7 +106,7 @@ public sealed class OptionProviderTests
         Tags = new Dictionary<string, string> { ["Owner"] = "search" },
     };
 
-    /// <returns>What the account had before the change.</returns>
+    /// <returns>The account's contents before the change.</returns>
     private async Task<AccountContents> ChangeAsync(MotoAccount account, InfraConfig config)
     {
         await account.ApplyAsync(config);

@@ -4,7 +4,7 @@ namespace Infra.Tests.Provider;
 
 /// <summary>What the provider would do to one resource.</summary>
 /// <param name="Action"><c>create</c>, <c>update</c>, <c>replace</c> or <c>delete</c>.</param>
-/// <param name="Changes">The attributes that an update or a replacement changes, with both values.</param>
+/// <param name="Changes">The attributes that an update or a replacement changes, with their old and new values.</param>
 internal sealed record PlannedStep(string Action, string Name, string Changes)
 {
     /// <returns>Null when the resource stays as it is.</returns>

@@ -7,7 +7,9 @@ using Quorum.Provisioning;
 
 namespace Infra.Tests.Provider;
 
-/// <summary>Runs our program, and keeps what its graph leaves out: the options, and the values that the mock made up.</summary>
+/// <summary>
+/// Runs the Pulumi program, and records what the exported graph omits: resource options and the values that the mock generated.
+/// </summary>
 internal sealed class ProgramRun(InfraConfig config) : MockCloud(config), IMocks
 {
     public InfraConfig Config { get; } = config;
@@ -16,7 +18,7 @@ internal sealed class ProgramRun(InfraConfig config) : MockCloud(config), IMocks
 
     public ConcurrentDictionary<string, ResourceOptions> Options { get; } = new();
 
-    /// <summary>By resource: the id, the ARN and the other attributes that AWS would choose.</summary>
+    /// <summary>The mock's values for each resource's id, ARN and other attributes that AWS would assign.</summary>
     public ConcurrentDictionary<string, Dictionary<string, string>> MadeUp { get; } = new();
 
     public static async Task<ProgramRun> OfAsync(InfraConfig config)

@@ -6,14 +6,16 @@ using Quorum.Stack.Engines;
 
 namespace Infra.Tests.Provider;
 
-/// <summary>Records the real provider's calls, and has our model of IAM judge them as the deploy role's.</summary>
+/// <summary>Records the real provider's calls, and checks with the IAM simulator that the deploy role may make them.</summary>
 [Trait(Tier.Name, Tier.Scheduled)]
 [Trait("Weight", "150")]
 public sealed class ProviderRightsTests
 {
     private static readonly InfraConfig Everything = Configs.Full with { SlotsPerZone = 1, DedicatedMasters = false, Kibana = true };
 
-    /// <summary>With an endpoint service, every change of the load balancer would need an administrator.</summary>
+    /// <summary>
+    /// The starting configuration. It has no endpoint service, because every change to the load balancer would then need an administrator.
+    /// </summary>
     private static readonly InfraConfig Start = Everything with { EndpointPrincipals = [], ClientCidrs = [], BastionSshCidr = "" };
 
     private readonly List<string> _refused = [];
@@ -26,7 +28,7 @@ public sealed class ProviderRightsTests
         using var account = await MotoAccount.StartAsync(Everything);
         await account.ApplyAsync(Everything);
 
-        // The applied policies have the ids that moto chose.
+        // Use the applied policies, because they contain the resource ids that moto assigned.
         _policies = [.. RolePolicies.Of["deploy"].Append("policy-deploy-kibana").Select(name => $"{account.Applied(name)["policy"]}")];
         Assert.Contains(account.TakeRights(), right => right.Action == "iam:CreateRole" && !Allows(right));
 
@@ -38,7 +40,7 @@ public sealed class ProviderRightsTests
         await ChangeAsync(account, "a growth", Start with { SlotsPerZone = 2 });
         await ChangeAsync(account, "a shrinking", Start);
 
-        // An apply takes minutes, so the options change together. Switches come last, because they take resources away.
+        // An apply takes minutes, so many options change at once. Boolean options come last, because they remove resources.
         var options = InfraConfigKeys.All.Where(key => key.Name != "slotsPerZone").ToLookup(key => bool.TryParse(key.Get(Start), out _));
         var withValues = await ChangeAllAsync(account, Start, options[false]);
         await ChangeAllAsync(account, withValues, options[true]);
@@ -69,7 +71,7 @@ public sealed class ProviderRightsTests
         Assert.Equal(["update es-a1-data"], (await account.PlanAsync(Configs.Small)).Select(step => $"{step.Action} {step.Name}"));
     }
 
-    /// <returns>Null when the option changes nothing that moto has, or when the guards would ask for a person.</returns>
+    /// <returns>Null if the option affects no resource that moto supports, or if the change needs an administrator or --allow.</returns>
     private static async Task<InfraConfig?> ChangedByTheDeployRoleAsync(InfraConfig config, InfraConfigKey key)
     {
         var changed = config.WithAnotherValue(key);
@@ -111,7 +113,7 @@ public sealed class ProviderRightsTests
         _judged.UnionWith(rights.Select(right => right.Action));
         var refused = rights.Where(right => !Allows(right)).Select(right => $"{right.Action} on {right.Resource}").ToList();
         _refused.AddRange(refused);
-        TestContext.Current.TestOutputHelper!.WriteLine($"{change}: {rights.Count} rights; refused: [{string.Join(", ", refused)}]");
+        TestContext.Current.TestOutputHelper!.WriteLine($"{change}: {rights.Count} permissions; refused: [{string.Join(", ", refused)}]");
     }
 
     private bool Allows(NeededRight right) =>

@@ -6,7 +6,7 @@ namespace Infra.Tests.Provider;
 /// <summary>A field of a request that the provider has sent to AWS.</summary>
 internal sealed record SentField(string Service, string Path, string Value)
 {
-    /// <summary>The beginnings of the types whose inputs each service gets.</summary>
+    /// <summary>Maps each AWS service to the prefixes of its Pulumi resource types.</summary>
     private static readonly Dictionary<string, string[]> Types = new()
     {
         ["autoscaling"] = ["aws:autoscaling/"],
@@ -20,7 +20,10 @@ internal sealed record SentField(string Service, string Path, string Value)
 
     public bool IsListed => Listed.Contains($"{this}") || Listed.Contains($"{this with { Value = "*" }}");
 
-    /// <summary>A number or a switch counts only with our value. Any other text may be an id that moto chose.</summary>
+    /// <summary>
+    /// Returns whether the resource graph sets this field. A number or boolean must also equal the graph's value. Other values are not
+    /// compared, because they may be ids that moto assigned.
+    /// </summary>
     public bool IsSetBy(ResourceGraph graph)
     {
         var renamed = $"{Service} {Path} is ";

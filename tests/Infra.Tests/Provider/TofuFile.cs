@@ -7,11 +7,11 @@ using Quorum.Stack.Engines;
 
 namespace Infra.Tests.Provider;
 
-/// <summary>Writes a graph as OpenTofu's JSON. Each name comes from the provider's schema, and one that it lacks fails.</summary>
+/// <summary>Writes a resource graph as OpenTofu JSON. Throws if a type or attribute is missing from the provider's schema.</summary>
 /// <param name="schema">The provider's part of <c>tofu providers schema -json</c>.</param>
 internal sealed class TofuFile(ProgramRun program, JsonNode schema)
 {
-    /// <summary>Moto takes these inputs and does not give them back, so a plan cannot compare them.</summary>
+    /// <summary>Inputs that moto accepts but does not return, which means that a plan cannot compare them.</summary>
     private static readonly Dictionary<string, string[]> LostByMoto = new()
     {
         ["aws_autoscaling_group"] = ["defaultInstanceWarmup"],
@@ -24,7 +24,10 @@ internal sealed class TofuFile(ProgramRun program, JsonNode schema)
 
     private JsonObject Types => schema["resource_schemas"]!.AsObject();
 
-    /// <summary>The provider sends alarms and dashboards as CBOR, which moto does not speak.</summary>
+    /// <summary>
+    /// Returns whether moto supports a resource. Alarms and dashboards are excluded, because the provider sends them as CBOR, which moto
+    /// cannot parse.
+    /// </summary>
     public static bool Takes(GraphResource resource) =>
         resource is { Custom: true, Type: not ("aws:cloudwatch/metricAlarm:MetricAlarm" or "aws:cloudwatch/dashboard:Dashboard") };
 
@@ -61,7 +64,7 @@ internal sealed class TofuFile(ProgramRun program, JsonNode schema)
         var needed = resource.Dependencies.SelectMany(ResourcesOf).Where(Takes).DistinctBy(each => each.Urn).ToList();
         var body = Block(JsonObject.Create(resource.Inputs)!, block, text => WithReferences(text, needed));
 
-        // Two references cannot be seen in a text: one is encoded, and the other is a number.
+        // A text search misses two kinds of reference: user data is Base64-encoded, and a launch template version is only a number.
         if (resource.Text("userData") is { } encoded)
         {
             _locals[NameOf(resource)] = WithReferences(Encoding.UTF8.GetString(Convert.FromBase64String(encoded)), needed);
@@ -83,7 +86,7 @@ internal sealed class TofuFile(ProgramRun program, JsonNode schema)
         return body;
     }
 
-    /// <summary>A component stands for all of its resources.</summary>
+    /// <summary>Returns the resource with this URN or, for a component, all resources in the component.</summary>
     private IEnumerable<GraphResource> ResourcesOf(string urn) => program.Graph.ByUrn(urn) is { Custom: true } resource
         ? [resource]
         : program.Graph.Resources.Where(child => child.Parent == urn).SelectMany(child => ResourcesOf(child.Urn));
@@ -100,7 +103,7 @@ internal sealed class TofuFile(ProgramRun program, JsonNode schema)
         return body;
     }
 
-    /// <param name="block">Null for an attribute, whose keys are data.</param>
+    /// <param name="block">The schema of a nested block. Null for an attribute, whose keys are data and are not renamed.</param>
     private static JsonNode? Value(JsonNode? value, JsonNode? block, Func<string, string> write) => value switch
     {
         JsonArray items => new JsonArray([.. items.Select(item => Value(item, block, write))]),
@@ -110,7 +113,7 @@ internal sealed class TofuFile(ProgramRun program, JsonNode schema)
         _ => value?.DeepClone(),
     };
 
-    /// <summary>Pulumi gives a list a plural name, and shortens a few others.</summary>
+    /// <summary>Returns Terraform's name for a Pulumi input. Pulumi uses plural names for lists, and shortens a few other names.</summary>
     private static string NameIn(JsonNode block, string input)
     {
         var name = Snake(input);
@@ -152,6 +155,6 @@ internal sealed class TofuFile(ProgramRun program, JsonNode schema)
 
     private static string Snake(string name) => JsonNamingPolicy.SnakeCaseLower.ConvertName(name);
 
-    /// <summary>OpenTofu reads every text as a template.</summary>
+    /// <summary>Escapes a string, because OpenTofu interprets every string as a template.</summary>
     private static string Literal(string text) => Regex.Replace(text, @"([$%])\{", "$1$1{");
 }

@@ -42,14 +42,14 @@ public sealed class ZoneProviderTests
         Assert.All(account.Contents.DifferencesFrom(expected, mayDiffer), difference => Assert.Fail(difference));
     }
 
-    /// <summary>Takes the steps of <see cref="FormerSubnets"/>, which needs Pulumi.</summary>
+    /// <summary>Repeats the steps of <see cref="FormerSubnets"/>. The test cannot call that class, because it needs Pulumi.</summary>
     private static async Task DeleteFormerZoneAsync(MotoAccount account, InfraConfig final)
     {
         var subnet = $"{account.Applied("private-c")["id"]}";
         var preview = await account.PlanAsync(Keeping(final.Kept with { BalancerSubnets = [subnet] }), refresh: false);
         Assert.Contains(preview, step => step is { Action: "delete", Name: "private-c" });
 
-        // When this fails, the provider removes a subnet in place, and Quorum no longer has to.
+        // If this assertion fails, the provider can now remove a load balancer's subnet in place, and Quorum's workaround is obsolete.
         Assert.Contains(await account.PlanAsync(final, refresh: false), step => step is { Action: "replace", Name: "balancer" });
 
         var first = await account.ApplyAsync(Keeping(final.Kept with { FormerZone = new("c", HasNat: false) }), refresh: false);
@@ -73,7 +73,9 @@ public sealed class ZoneProviderTests
         await client.SetSubnetsAsync(found.Arn, found.Zones.Keys.Except([subnet]));
     }
 
-    /// <summary>Returns the account as it was before the exchange, with each reference to the former zone turned to the new one.</summary>
+    /// <summary>
+    /// Returns the account's contents from before the zone was replaced, with references to the old zone rewritten to the new zone.
+    /// </summary>
     private static AccountContents InTheNewZone(MotoAccount account)
     {
         var text = string.Join('\n', account.Contents.Lines).Replace("es-c1", "es-d1").Replace("us-east-1c", "us-east-1d");

@@ -6,7 +6,7 @@ using Quorum.Stack.Graph;
 
 namespace Infra.Tests.Provisioning;
 
-/// <summary>Which data an update or a Destroy takes away, beside things that only look like it.</summary>
+/// <summary>Checks which data an update or a Destroy deletes, and that similar resources are not mistaken for that data.</summary>
 public sealed class DataLossTests
 {
     [Theory]

@@ -151,7 +151,7 @@ public sealed class GuardTests
     [Theory]
     [InlineData("es-a1-data", false, null)]
     [InlineData("es-a1-data es-b1-data es-c1-data", true, null)]
-    [InlineData("es-a1-data es-b1-data", false, "es-c1-data alone could never elect a master again")]
+    [InlineData("es-a1-data es-b1-data", false, "With only es-c1-data left, the cluster could never elect a master again")]
     [InlineData("es-a1-data es-z9-data", false, "es-z9-data")]
     public async Task DestroyPlan_VolumesNamed_GoUnlessTheRestCouldNotElectAMaster(string named, bool endsTheCluster, string? problem)
     {

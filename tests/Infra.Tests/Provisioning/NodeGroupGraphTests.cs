@@ -11,7 +11,7 @@ using Task = System.Threading.Tasks.Task;
 
 namespace Infra.Tests.Provisioning;
 
-/// <summary>What groups, and changes of them, do to resources and task definitions.</summary>
+/// <summary>Checks how node groups, and changes to them, affect resources and task definitions.</summary>
 public sealed class NodeGroupGraphTests
 {
     [Fact]
@@ -157,7 +157,7 @@ public sealed class NodeGroupGraphTests
 
     private static bool IsNoCreation(string change) => !change.StartsWith("create");
 
-    /// <summary>Slots with a new task definition.</summary>
+    /// <summary>Returns the slots whose task definition is new or has changed.</summary>
     private static IEnumerable<string> Started(ResourceGraph before, ResourceGraph after)
     {
         return Of(Outputs(after)).Except(Of(Outputs(before))).Select(slot => slot.Name);

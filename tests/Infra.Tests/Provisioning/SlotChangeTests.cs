@@ -10,7 +10,7 @@ public sealed class SlotChangeTests
     private static readonly InfraConfig One = Configs.Small with { SlotsPerZone = 1 }, Two = One with { SlotsPerZone = 2 };
     private static readonly InfraConfig Dedicated = One with { DedicatedMasters = true, MasterVolumeSize = 30 };
 
-    /// <param name="refusal">Null when the slots may go.</param>
+    /// <param name="refusal">The expected error text, or null if the slots may be removed.</param>
     [Theory]
     [InlineData("es-a2", ShardState.Started, "es-b1", "", null)]
     [InlineData("es-a2", ShardState.Started, "es-b2", "", "books[0] on es-a2, es-b2")]
@@ -54,7 +54,7 @@ public sealed class SlotChangeTests
     public void Volume_Smaller_IsRefusedWithTheSettingThatKeepsIt()
     {
         Expect("--volume-size 900", Change(One with { VolumeSize = 900 }, One).RequireNoSmallerVolume);
-        Expect("masterVolumeSize=30", Change(Dedicated, Dedicated with { MasterVolumeSize = 29 }).RequireNoSmallerVolume);
+        Expect("set \"masterVolumeSize\": 30 ", Change(Dedicated, Dedicated with { MasterVolumeSize = 29 }).RequireNoSmallerVolume);
         var group = One with { NodeGroups = """{"data":{"PerZone":1,"VolumeSize":50}}""" };
         Expect("NodeGroups.data.VolumeSize to 900", Change(One with { VolumeSize = 900 }, group).RequireNoSmallerVolume);
         Expect(null, Change(One, Two).RequireNoSmallerVolume);

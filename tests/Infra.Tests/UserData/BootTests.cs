@@ -3,7 +3,7 @@ using Quorum.Status;
 
 namespace Infra.Tests.UserDataScript;
 
-/// <summary>The slot's scripts on a machine that boots.</summary>
+/// <summary>Tests a slot's start-up and reporting scripts by booting a virtual machine.</summary>
 [Trait(Tier.Name, Tier.Scheduled)]
 [Trait("Fixture", "machine")]
 [Trait("Weight", "60")]
@@ -42,7 +42,7 @@ public sealed class BootTests
     {
         await using var machine = await BootingMachine.StartAsync();
 
-        // Every release has made its file systems with these words.
+        // Every Quorum release so far has created its file systems with these arguments.
         ProcessRun.Must("mkfs.xfs", "-q", "-L", "quorum", machine.Volume);
         await machine.LaunchAsync(BootingMachine.Cluster);
         await machine.UntilAsync(AgentStarts);
@@ -74,7 +74,7 @@ public sealed class BootTests
         Assert.DoesNotContain("AGENT start: cluster=default", machine.Console);
     }
 
-    /// <returns>The calls that one report has made.</returns>
+    /// <returns>The AWS CLI calls from one run of the metrics reporting service.</returns>
     private static async Task<string> ReportAsync(BootingMachine machine)
     {
         var before = machine.Calls.Length;

@@ -4,7 +4,7 @@ using Quorum.Infra.Components;
 
 namespace Infra.Tests.UserDataScript;
 
-/// <summary>A slot's instance with a real kernel, systemd, NVMe and XFS, under qemu. <c>tests/machine</c> has its parts.</summary>
+/// <summary>A slot's instance in qemu, with a real kernel, systemd, NVMe and XFS. Its scripts are in <c>tests/machine</c>.</summary>
 internal sealed class BootingMachine : IAsyncDisposable
 {
     public static readonly InfraConfig Cluster = Configs.Small with { ClusterName = "quorum-local", Region = "us-east-1" };
@@ -17,10 +17,10 @@ internal sealed class BootingMachine : IAsyncDisposable
     /// <summary>The file that holds the data volume.</summary>
     public string Volume => At("volume.img");
 
-    /// <summary>All that its instances have written to their consoles.</summary>
+    /// <summary>The console output of all instances that were launched so far.</summary>
     public string Console => Read("console.log");
 
-    /// <summary>Each call of the AWS CLI, after its exit code.</summary>
+    /// <summary>The log of AWS CLI calls. Each line begins with the call's exit code.</summary>
     public string Calls => Read("calls.log");
 
     public static async Task<BootingMachine> StartAsync()
@@ -42,20 +42,20 @@ internal sealed class BootingMachine : IAsyncDisposable
         await DoAsync("launch", At("script"));
     }
 
-    /// <param name="command">One of those that <c>tests/machine/vm</c> lists.</param>
+    /// <param name="command">A subcommand of the script <c>tests/machine/vm</c>.</param>
     public Task<string> DoAsync(params string[] command) => RunAsync("vm", [_work.FullName, Tools, .. command]);
 
     public Task<string> InGuestAsync(string command) => DoAsync("guest", command);
 
-    /// <param name="down">The AWS services that answer 503.</param>
-    /// <param name="slow">The node's paths that never answer.</param>
+    /// <param name="down">The AWS services that respond with 503.</param>
+    /// <param name="slow">The Elasticsearch API paths that never respond.</param>
     public void Break(string down, string slow = "")
     {
         File.WriteAllText(At("down"), down);
         File.WriteAllText(At("slow"), slow);
     }
 
-    /// <summary>Waits until the console has these words so many times.</summary>
+    /// <summary>Waits until a pattern has appeared in the console output the specified number of times.</summary>
     public async Task UntilAsync(string words, int times = 1)
     {
         using var limit = new CancellationTokenSource(Limit);

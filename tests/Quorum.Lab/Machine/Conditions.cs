@@ -6,13 +6,13 @@ using Quorum.Roll;
 
 namespace Quorum.Testing.Machine;
 
-/// <summary>What a command's calls meet on their way: AWS's rate limits and a slow tunnel. It also counts what they carry.</summary>
+/// <summary>Simulates AWS rate limits and a slow tunnel for a command's calls, and counts the bytes transferred.</summary>
 internal sealed class Conditions(VirtualClock clock)
 {
-    /// <summary>A smaller message takes no time worth a timer.</summary>
+    /// <summary>Messages below this size in bytes are not delayed, because their transfer time is negligible.</summary>
     private const int LeastDelayed = 2048;
 
-    /// <summary>The published limits: the calls that share a bucket, how many it holds, and how many it gets in a second.</summary>
+    /// <summary>AWS's published rate limits: the calls that share a token bucket, its capacity, and its refill rate per second.</summary>
     private static readonly (Regex Calls, int Burst, double PerSecond)[] Limits =
     [
         (new("ContainerService.*(Describe|List)TaskDefinition"), 50, 20),
@@ -32,31 +32,34 @@ internal sealed class Conditions(VirtualClock clock)
 
     public bool LimitsRates { get; set; }
 
-    /// <summary>The services that answer each call of a command with 503, by their names in a signature, such as <c>ecs</c>.</summary>
+    /// <summary>The SigV4 names, such as <c>ecs</c>, of the AWS services that respond to a command's calls with 503.</summary>
     public HashSet<string> Down { get; } = [];
 
-    /// <summary>The bytes that the way to the nodes carries in a second. Null for no limit.</summary>
+    /// <summary>The bandwidth of the connection to the nodes in bytes per second, or null for no limit.</summary>
     public long? TunnelRate { get; set; }
 
-    /// <summary>How many listings of shards lack their numbers before each whole one. A real one does when a shard relocates.</summary>
+    /// <summary>
+    /// The number of shard listings without statistics that precede each complete listing. Real Elasticsearch omits statistics while a
+    /// shard relocates.
+    /// </summary>
     public int BlankShardListings { get; set; }
 
-    /// <summary>Chooses the calls, such as <c>GET /_nodes</c>, that take effect but whose answer never arrives.</summary>
+    /// <summary>Selects the calls, such as <c>GET /_nodes</c>, that take effect but whose response never arrives.</summary>
     public Predicate<string>? LosesAnswer { get; set; }
 
-    /// <summary>Like <see cref="LosesAnswer"/>, but it is asked only about the writes to Elasticsearch.</summary>
+    /// <summary>Works like <see cref="LosesAnswer"/>, but applies only to writes to Elasticsearch.</summary>
     public Func<string, Write, bool>? LosesAnswerToWrite { get; set; }
 
-    /// <summary>How many calls AWS has refused for their rate.</summary>
+    /// <summary>The number of calls that AWS has throttled.</summary>
     public int Throttled { get; private set; }
 
-    /// <summary>Set this to a list to get every exchange of the commands, with its bytes as they travelled.</summary>
+    /// <summary>Set this to a list to record every request that commands send, with the number of bytes sent and received.</summary>
     public List<Exchanged>? Exchanges { get; set; }
 
-    /// <summary>A story's own calls, and those of its weather, meet nothing.</summary>
+    /// <summary>Whether a Quorum command makes the current call. Calls from the test and its background load are never disturbed.</summary>
     private static bool IsOfACommand => Invocation.Current is not null;
 
-    /// <returns>AWS's refusal; null when the service is up and the call is within its limit.</returns>
+    /// <returns>AWS's error response, or null if the service is up and the call is within its rate limit.</returns>
     public HttpResponseMessage? Throttle(HttpRequestMessage request, byte[] body)
     {
         if (IsOfACommand && Down.Any(service => IsSignedFor(request, service)))
@@ -114,7 +117,7 @@ internal sealed class Conditions(VirtualClock clock)
         request.Headers.NonValidated.TryGetValues("Authorization", out var signature)
         && $"{signature}".Contains($"/{service}/aws4_request", StringComparison.Ordinal);
 
-    /// <returns>Null unless it is a call of AWS's JSON or query protocol.</returns>
+    /// <returns>The AWS operation's name, or null if the request uses neither AWS's JSON protocol nor its query protocol.</returns>
     private static string? OperationOf(HttpRequestMessage request, byte[] body)
     {
         if (request.Headers.TryGetValues("X-Amz-Target", out var target)) return target.Single();
@@ -126,7 +129,7 @@ internal sealed class Conditions(VirtualClock clock)
 /// <param name="Call">AWS's operation, or a method and a path.</param>
 internal sealed record Exchanged(string Call, long Sent, long Read)
 {
-    /// <summary>It is null for a call to AWS.</summary>
+    /// <summary>The host of the Elasticsearch node, or null for a call to AWS.</summary>
     public string? Node { get; init; }
 
     /// <summary>The query and the body of a read. It is null for a write, whose body may hold a secret.</summary>

@@ -5,7 +5,7 @@ using Quorum.Foundation;
 
 namespace Quorum.Testing.Machine;
 
-/// <summary>Hands one request of a client to a server in this process, and its answer back.</summary>
+/// <summary>Passes one HTTP request to a server in this process, and returns the response.</summary>
 internal sealed class Exchange : IHttpRequestLifetimeFeature
 {
     private bool _isAborted;
@@ -18,7 +18,7 @@ internal sealed class Exchange : IHttpRequestLifetimeFeature
     public static async Task<HttpResponseMessage> RunAsync(
         HttpRequestMessage request, byte[] body, Func<IFeatureCollection, Task> serve, CancellationToken cancellation)
     {
-        // The server is no part of the runner, and goes on when that dies.
+        // The server is not part of the runner, and must keep running if the runner is killed.
         Runner.Current = null;
         Invocation.Current = null;
 

@@ -9,7 +9,7 @@ using Quorum.LocalCloud.Host;
 namespace Quorum.Testing.Machine;
 
 /// <summary>
-/// Runs each embedded AWS in this process. While a lab is open on it, it has the process's clock, network and thread pool.
+/// Runs each embedded AWS in the test process. While a lab is open, this class controls the process's clock, network and thread pool.
 /// </summary>
 internal sealed class MemoryMachine : LocalMachine
 {
@@ -18,7 +18,7 @@ internal sealed class MemoryMachine : LocalMachine
     private readonly Dictionary<string, LocalCloudHost> _hosts = [];
     private readonly MemoryNetwork _network;
 
-    /// <summary>Holds the port without listening, so that no other program can get a call that goes astray.</summary>
+    /// <summary>Reserves the port without listening, so that no other program receives a call that escapes the in-memory network.</summary>
     private readonly Socket _port = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
 
     private int _labs;
@@ -57,7 +57,7 @@ internal sealed class MemoryMachine : LocalMachine
         Current = new();
     }
 
-    /// <summary>Forgets all timers and secrets, as a new process would.</summary>
+    /// <summary>Clears all timers and registered secrets, to simulate a new process.</summary>
     public void Reset(DateTimeOffset now)
     {
         if (_labs > 1) throw new InvalidOperationException("Labs in memory share one clock, so a second one must begin empty.");
@@ -80,7 +80,7 @@ internal sealed class MemoryMachine : LocalMachine
 
     public async Task StartAsync(string folder, int port)
     {
-        // The embedded AWS is no part of the runner that starts it, and goes on when that dies.
+        // The embedded AWS is not part of the runner that starts it, and must keep running if the runner is killed.
         Runner.Current = null;
 
         var options = new HostOptions(folder, port, "simulated", HostOptions.DefaultIdleTimeout, Background: false, Seed: 1);

@@ -16,11 +16,12 @@ using Quorum.Smoke;
 namespace Quorum.Testing.Machine;
 
 /// <summary>
-/// Carries every call of this process to the embedded AWS and its nodes, in memory. It is here that a runner dies.
+/// Routes this process's calls to the embedded AWS and its nodes in memory. It simulates a killed runner by never completing that runner's
+/// calls.
 /// </summary>
 internal sealed class MemoryNetwork(VirtualClock clock) : IMachine
 {
-    /// <summary>Slows the write proof's clients, whose calls would take most of the processor's time.</summary>
+    /// <summary>The delay for each request of the write proof's clients, which would otherwise use most of the CPU time.</summary>
     private static readonly TimeSpan ProofLatency = TimeSpan.FromMilliseconds(400);
 
     private readonly Dictionary<string, Node> _nodes = [];
@@ -120,7 +121,10 @@ internal sealed class MemoryNetwork(VirtualClock clock) : IMachine
             new SocketException((int)SocketError.ConnectionRefused));
     }
 
-    /// <summary>Nothing is encrypted here, but a client still judges a node's certificate as it does on a real connection.</summary>
+    /// <summary>
+    /// Returns why a TLS handshake would fail, or null. In-memory connections are not encrypted, but the node's certificate is validated as
+    /// on a real connection.
+    /// </summary>
     private string? WhyRefused(string? cas, IReadOnlyList<X509Certificate2> presented, Uri node)
     {
         if (node.Scheme != Uri.UriSchemeHttps) return presented is [] ? null : "the node speaks only TLS";

@@ -5,7 +5,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace Quorum.Testing.Machine;
 
-/// <summary>The web server of the embedded AWS, without a socket. It leaves Ctrl+C to the process.</summary>
+/// <summary>The web server of the embedded AWS, without a socket. It installs no Ctrl+C handler.</summary>
 internal sealed class MemoryServer(int port) : IServer, IHostLifetime
 {
     public IFeatureCollection Features { get; } = new FeatureCollection
@@ -13,7 +13,7 @@ internal sealed class MemoryServer(int port) : IServer, IHostLifetime
         [typeof(IServerAddressesFeature)] = new ServerAddressesFeature { Addresses = { $"http://127.0.0.1:{port}" } },
     };
 
-    /// <summary>Null while the server does not run.</summary>
+    /// <summary>The request handler, or null while the server is not running.</summary>
     public Func<IFeatureCollection, Task>? Serve { get; private set; }
 
     public Task StartAsync<TContext>(IHttpApplication<TContext> application, CancellationToken cancellationToken)

@@ -1,41 +1,43 @@
 namespace Quorum.Testing.Machine;
 
 /// <summary>
-/// The process of one command. Once it is dead, none of its calls arrives, and no answer or timer wakes it. So it runs
-/// no finally block, and its lock stays until the term ends.
+/// Simulates the process of one command. After the runner is killed, its calls are dropped, and no response or timer wakes it. As a result,
+/// its finally blocks never run, and its lock remains until it expires.
 /// </summary>
-/// <param name="diesAt">The place among all its writes at which it dies, from 0. Null lets it live.</param>
-/// <param name="isWritten">That write still arrives.</param>
+/// <param name="diesAt">The zero-based index of the write at which the runner is killed, or null for no such write.</param>
+/// <param name="isWritten">Whether the write at which the runner is killed still reaches the server.</param>
 internal sealed class Runner(int? diesAt = null, bool isWritten = false)
 {
     private static readonly AsyncLocal<Runner?> Running = new();
 
     private readonly TaskCompletionSource _died = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>The runner that the calling code belongs to. It is null in the servers and in the law's code.</summary>
+    /// <summary>The runner that the calling code belongs to. It is null in the servers and in the test's own code.</summary>
     public static Runner? Current
     {
         get => Running.Value;
         set => Running.Value = value;
     }
 
-    /// <summary>Every write that it has tried, in their order.</summary>
+    /// <summary>Every write that the runner has attempted, in order.</summary>
     public List<Write> Writes { get; } = [];
 
-    /// <summary>Stretches the short pauses between its looks. It then reads less often, and makes the same changes.</summary>
+    /// <summary>A multiplier for the runner's polling intervals. The runner then polls less often, but makes the same changes.</summary>
     public int Patience { get; init; } = 4;
 
     public Action? BeforeEachWrite { get; init; }
 
-    /// <summary>The name of a write or of its resource. The first such write still arrives, and the runner dies.</summary>
+    /// <summary>
+    /// The name of a write or of its resource. The runner is killed at the first matching write, which still takes effect.
+    /// </summary>
     public string? DiesAfter { get; init; }
 
-    /// <summary>How long a write is on its way, so that other clients meet the state before it.</summary>
+    /// <summary>The delay before each write arrives, which gives other clients time to observe the state between writes.</summary>
     public TimeSpan? WriteLatency { get; init; }
 
     public bool IsDead => _died.Task.IsCompleted;
 
-    /// <summary>Returns when the work has ended, or the runner has died.</summary>
+    /// <summary>Runs the work, and returns when it has finished or the runner has been killed.</summary>
     public async Task RunAsync(Func<Task> work)
     {
         Current = this;

@@ -3,8 +3,8 @@ using Quorum.Foundation;
 namespace Quorum.Testing.Machine;
 
 /// <summary>
-/// The one clock of the runner and the embedded AWS. All their work runs on the only thread of the pool, and time jumps
-/// to the next timer when none is left. So a run takes the same steps each time, however busy the machine is.
+/// The virtual clock shared by the runner and the embedded AWS. All their work runs on a single pool thread, and time jumps to the next
+/// timer when no work is queued. This makes runs deterministic, however busy the machine is.
 /// </summary>
 internal sealed class VirtualClock : TimeProvider, IClock
 {
@@ -12,7 +12,7 @@ internal sealed class VirtualClock : TimeProvider, IClock
 
     public static readonly DateTimeOffset Beginning = new(2026, 12, 1, 12, 1, 0, TimeSpan.Zero);
 
-    /// <summary>A longer pause is not one between two looks, so it is never stretched.</summary>
+    /// <summary>The longest delay that counts as a polling interval. Only polling intervals are lengthened.</summary>
     private static readonly TimeSpan LongestPoll = TimeSpan.FromMilliseconds(500);
 
     private readonly PriorityQueue<VirtualTimer, (DateTimeOffset Due, long Turn)> _timers = new();
@@ -21,18 +21,20 @@ internal sealed class VirtualClock : TimeProvider, IClock
 
     public DateTimeOffset Now { get; private set; } = Beginning;
 
-    /// <summary>When a call last changed something. The longer ago that is, the less often a story looks.</summary>
+    /// <summary>The time of the last call that changed something. A scenario polls less often the longer nothing changes.</summary>
     public DateTimeOffset LastChange { get; set; }
 
     public override long TimestampFrequency => TimeSpan.TicksPerSecond;
 
-    /// <summary>Limits the pool to one thread, and goes on there. Time passes until <see cref="Stop"/>.</summary>
+    /// <summary>
+    /// Limits the thread pool to one thread, and continues on that thread. Virtual time advances until <see cref="Stop"/> is called.
+    /// </summary>
     public async Task StartAsync()
     {
         if (!ThreadPool.SetMinThreads(1, 1) || !ThreadPool.SetMaxThreads(1, 1))
             throw new InvalidOperationException("The thread pool cannot be limited to one thread.");
 
-        // The other threads leave the pool when their work is done. The caller's must be among them.
+        // Surplus threads leave the pool when their work is done. Yield at least once, so that the caller's thread can leave too.
         do
         {
             await Task.Delay(TimeSpan.FromMilliseconds(1));
@@ -56,7 +58,7 @@ internal sealed class VirtualClock : TimeProvider, IClock
         Now = LastChange = now;
     }
 
-    /// <summary>Moves time on at once. The timers that were due meanwhile fire late.</summary>
+    /// <summary>Advances the time in one jump. Timers that were due in the skipped period fire late.</summary>
     public void Leap(TimeSpan time) => Now = LastChange = Now + time;
 
     public Task Delay(TimeSpan time, CancellationToken cancellation)
@@ -77,7 +79,10 @@ internal sealed class VirtualClock : TimeProvider, IClock
         return timer;
     }
 
-    /// <summary>The pool counts only the threads that it has left, so it gets a higher limit while it is asked.</summary>
+    /// <summary>
+    /// Returns whether another pool thread is busy. The pool reports only its available threads, so the limit is raised to two for the
+    /// check.
+    /// </summary>
     private static bool HasOtherThreadsAtWork()
     {
         ThreadPool.SetMaxThreads(2, 1);
@@ -98,7 +103,7 @@ internal sealed class VirtualClock : TimeProvider, IClock
         }
     }
 
-    /// <summary>Queues itself behind all other work, and lets time pass when there is none.</summary>
+    /// <summary>A work item that keeps requeuing itself, and advances the clock whenever no other work is queued.</summary>
     private sealed class Pump(VirtualClock clock) : IThreadPoolWorkItem
     {
         public void Execute()

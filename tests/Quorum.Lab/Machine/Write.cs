@@ -5,27 +5,30 @@ using System.Text.RegularExpressions;
 namespace Quorum.Testing.Machine;
 
 /// <summary>A call that changes something on AWS or in Elasticsearch.</summary>
-/// <param name="Name">Has no value of a body but a resource's name, and nothing random.</param>
+/// <param name="Name">A stable name for the call. It contains no random ids, and nothing from the body except a resource name.</param>
 /// <param name="Resource">The logical name, if the call changes a resource of the stack.</param>
 internal sealed partial record Write(string Name, string? Resource = null)
 {
     private static readonly string[] NamingFields = ["Name", "service", "serviceName", "family"];
 
-    /// <summary>It ends a running task. An instance is only ended when its task has stopped.</summary>
+    /// <summary>Whether the call stops a running task. Terminating an instance does not count, because its task is stopped first.</summary>
     public bool StopsANode { get; private init; }
 
-    /// <summary>It takes, renews or frees the cluster's lock.</summary>
+    /// <summary>Whether the call acquires, renews or releases the cluster's lock.</summary>
     public bool IsOfTheLock => Name.EndsWith("/roll/lock", StringComparison.Ordinal);
 
     /// <summary>
-    /// The lock, Curl's note of who sends a request, a verification with its log line and a refresh change nothing.
-    /// Nor does the note of who locks the stack.
+    /// Whether the call counts as a change. These calls do not count: lock operations, the records of who runs Curl and who locks the
+    /// stack, verifications and their log lines, and index refreshes.
     /// </summary>
     public bool IsAChange => !IsOfTheLock
         && Name is not ("CreateLogStream" or "PutLogEvents")
         && Name.Split('/') is not ([.., "roll", "curl" or "stack"] or [.., "_verify" or "_refresh"]);
 
-    /// <summary>Heartbeats and the documents of a write proof are many, and all alike. Resources have a law of their own.</summary>
+    /// <summary>
+    /// Whether the call is one of many similar calls: a lock heartbeat, a write proof's document, or a change to a stack resource. A
+    /// separate property test covers the stack's resources.
+    /// </summary>
     public bool IsRepeated => IsOfTheLock || Resource is not null || Name.EndsWith("/_create/*", StringComparison.Ordinal);
 
     /// <returns>Null for a call that only reads.</returns>

@@ -71,7 +71,7 @@ public sealed class ServiceRuleTests
     {
         var inputs = await AppliedAsync(Usual with { InstanceType = "t3.medium" });
         var alarm = Alarm.Read("credits", inputs["alarm-es-a1-credits"]);
-        // It has earned nothing yet, and its start took both processors for five minutes.
+        // A new instance has earned no CPU credits yet, and its start-up used both vCPUs for five minutes.
         var report = new Dictionary<string, double> { [Metric("CPUCreditBalance")] = 0, [Metric("CPUSurplusCreditBalance")] = 10 };
         Assert.Equal("OK", alarm.Judge([report, report, report]));
         Assert.Equal("unlimited", $"{inputs["es-a1-template"]["creditSpecification"]?["cpuCredits"]}");
@@ -79,7 +79,7 @@ public sealed class ServiceRuleTests
         static string Metric(string name) => Alarm.MetricKey("AWS/EC2", name, [("AutoScalingGroupName", "quorum-test-es-a1")]);
     }
 
-    /// <returns>Inputs by resource, of a graph that the embedded AWS has taken.</returns>
+    /// <returns>The inputs of each resource, after the embedded AWS has accepted the graph.</returns>
     private static async Task<Dictionary<string, JsonObject>> AppliedAsync(InfraConfig config)
     {
         await using var cloud = await TestCloud.StartAsync();

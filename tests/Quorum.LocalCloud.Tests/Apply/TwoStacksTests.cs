@@ -9,7 +9,7 @@ using Quorum.LocalCloud.Tests.Host;
 
 namespace Quorum.LocalCloud.Tests.Apply;
 
-/// <summary>Two stacks of the real program in one account. Their slots have the same names, and their resources the same ids.</summary>
+/// <summary>Tests two stacks of the real Pulumi program in one account. Both stacks use the same slot names and resource ids.</summary>
 public sealed class TwoStacksTests
 {
     private const string Repository = "octo-org@1234/octo-repo@5678";
@@ -56,14 +56,14 @@ public sealed class TwoStacksTests
         Assert.Contains("AlreadyExists: https://token.actions.githubusercontent.com", Assert.Single(refusals), StringComparison.Ordinal);
     }
 
-    /// <summary>Groups come last, because their instances need the rest.</summary>
+    /// <summary>Returns a stack's resources. Auto Scaling groups come last, because their instances need the other resources.</summary>
     private static async Task<JsonNode[]> ResourcesAsync(InfraConfig config, string stack)
     {
         var all = JsonNode.Parse(await GraphExport.ExportAsync(config, stack))!["resources"]!.AsArray().OfType<JsonNode>();
         return [.. all.Where(each => (bool)each["custom"]!).OrderBy(each => (string?)each["type"] == "aws:autoscaling/group:Group")];
     }
 
-    /// <returns>The refusals.</returns>
+    /// <returns>The error responses of the calls that were rejected.</returns>
     private static async Task<List<string>> CallAsync(TestCloud cloud, string verb, IEnumerable<JsonNode> resources)
     {
         var refusals = new List<string>();
@@ -76,7 +76,9 @@ public sealed class TwoStacksTests
         return refusals;
     }
 
-    /// <summary>Ids, addresses and names of what a cluster has, with what its bastion can look up.</summary>
+    /// <summary>
+    /// Returns the ids and names of a cluster's resources, and the node names and addresses that its bastion can resolve.
+    /// </summary>
     private static async Task<List<string>> ThingsAsync(TestCloud cloud, InfraConfig config)
     {
         using var ec2 = new AmazonEC2Client(cloud.Key, cloud.Config<AmazonEC2Config>());

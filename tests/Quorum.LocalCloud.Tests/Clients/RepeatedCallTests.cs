@@ -10,7 +10,7 @@ using Quorum.Settings;
 
 namespace Quorum.LocalCloud.Tests.Clients;
 
-/// <summary>The pipeline's own clients, with the SDK's retries as they are in production, against a server that fails.</summary>
+/// <summary>Tests Quorum's AWS clients, with their production retry settings, against a failing server.</summary>
 public sealed class RepeatedCallTests : IAsyncLifetime
 {
     private const int Dropped = 0;

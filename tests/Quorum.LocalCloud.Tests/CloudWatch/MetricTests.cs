@@ -29,7 +29,7 @@ public sealed class MetricTests : IAsyncLifetime
             [$"PartialData [{_hour - Hour}]", $"Complete [{_hour - 2 * Hour}]"],
             new[] { first, second }.Select(page => $"{Result(page)["StatusCode"]} {Result(page)["Timestamps"]!.ToJsonString()}"));
         Assert.Null(second["NextToken"]);
-        // Minutes are kept for 15 days.
+        // CloudWatch keeps one-minute data points for 15 days.
         Assert.Equal(3, Result(await GetAsync(Query(period: 60), days: 14))["Values"]!.AsArray().Count);
         Assert.Empty(Result(await GetAsync(Query(period: 60), days: 16))["Values"]!.AsArray());
     }

@@ -22,7 +22,7 @@ using Quorum.Status;
 
 namespace Quorum.LocalCloud.Tests.CloudWatch;
 
-/// <summary>What <c>Status</c> and <c>Smoke</c> print of a deployed cluster whose history comes through PutMetricData.</summary>
+/// <summary>Tests the disk forecast of <c>Status</c> and <c>Smoke</c>. The test supplies the usage history through PutMetricData.</summary>
 public sealed class RoomTests : IAsyncLifetime
 {
     private const string Groups = """{ "hot": { "Roles": "master data_hot data_content ingest", "PerZone": 2, "VolumeSize": 500 } }""";
@@ -52,15 +52,15 @@ public sealed class RoomTests : IAsyncLifetime
     public async Task Room_FromTheFirstDayToAFillingDisk_IsToldAndFailsNothing()
     {
         await CommandCalls.DeployAsync(_settings, SystemClock.Instance, _ => { }, new SynchronousProgress<StageProgress>(_ => { }));
-        Assert.Contains("hot: 0 % used; no forecast: it needs 2 days of data, and has ", await StatusAsync());
+        Assert.Contains("hot: 0 % used; no forecast: 2 days of metrics are needed, but only ", await StatusAsync());
 
         await FeedAWeekAsync(percent: 61, aDay: 0.8);
         _planted.Enqueue((200, """{"MetricDataResults":[{"Id":"slot0","StatusCode":"PartialData"}],"NextToken":"0"}"""));
         Assert.EndsWith(
             """
-            hot: 61 % used, +0.8 % a day; the low watermark in 30 days
-              → VolumeSize 500 → 750 for the group hot: + 120 USD a month, no restart
-            hot: too full to rebuild a lost zone's copies (over 57 %)
+            hot: 61 % used, +0.8 % a day; reaches the low watermark in 30 days
+              → raise VolumeSize from 500 to 750 for the group hot: + 120 USD a month, no restart
+            hot: too full (over 57 %) to rebuild the shards of a lost zone
 
             """,
             WithoutTheVersionsEnd(await StatusAsync()));
@@ -71,7 +71,9 @@ public sealed class RoomTests : IAsyncLifetime
 
         await FeedAWeekAsync(percent: 75, aDay: 1);
         var night = await RunAsync(new SmokeCommand(_root, null, false));
-        Assert.Contains("  warning: hot: 75 % used, +1.0 % a day; the low watermark in 10 days\n      → VolumeSize 500 → ", night.Text);
+        Assert.Contains(
+            "  warning: hot: 75 % used, +1.0 % a day; reaches the low watermark in 10 days\n      → raise VolumeSize from 500 to ",
+            night.Text);
         Assert.StartsWith("hot: 75 % used", night.Room!.ForTheIssue);
         _readings = 0;
         Assert.Null((await RunAsync(new SmokeTestClusterCommand(_root, null, false))).Room);
@@ -84,13 +86,16 @@ public sealed class RoomTests : IAsyncLifetime
 
         await GoBackToTheEarlierScriptAsync();
         var status = await StatusAsync();
-        Assert.Contains("the start-up script of es-hot-a1, es-hot-a2, es-hot-b1 and 3 more is too old to report bytes", status);
+        Assert.Contains(
+            "the start-up script of es-hot-a1, es-hot-a2, es-hot-b1 and 3 more is too old to report disk usage in bytes", status);
     }
 
-    /// <summary>This test has the real clock, so the day decides whether Status names the end of the version's support.</summary>
+    /// <summary>
+    /// Removes the end-of-support warning from the output of Status. This test uses the real clock, so the warning depends on the date.
+    /// </summary>
     private static string WithoutTheVersionsEnd(string status) => Regex.Replace(status, @".*\n  → upgrade to .*\n\z", "");
 
-    /// <summary>A screen that refreshes reads the history once an hour.</summary>
+    /// <summary>Checks that a refreshing Status screen reads the metric history only once an hour.</summary>
     private async Task WatchAsync()
     {
         using var context = new StageContext(_settings, SystemClock.Instance);
@@ -151,7 +156,7 @@ public sealed class RoomTests : IAsyncLifetime
         return ($"{output}", runner.Results.Of<RoomReport>());
     }
 
-    /// <summary>Counts the readings of metrics, and gives the planted answers first.</summary>
+    /// <summary>Counts the GetMetricData calls, and returns any queued fake responses before the real responses.</summary>
     private void WatchedAreas(WebApplication app, World world, AwsOperations operations)
     {
         app.Use((call, next) =>

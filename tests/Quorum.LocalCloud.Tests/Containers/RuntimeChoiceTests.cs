@@ -6,7 +6,10 @@ using Quorum.LocalCloud.Foundation;
 
 namespace Quorum.LocalCloud.Tests.Containers;
 
-/// <summary>What <c>auto</c> makes of an engine. The program runs as a process, because it finds the engine by its environment.</summary>
+/// <summary>
+/// Tests when the <c>auto</c> runtime uses a Docker engine. The embedded AWS runs as a separate process, because it finds the engine
+/// through environment variables.
+/// </summary>
 public sealed class RuntimeChoiceTests : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("quorum-auto-").FullName;

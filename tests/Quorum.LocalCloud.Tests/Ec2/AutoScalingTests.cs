@@ -9,7 +9,7 @@ using Quorum.LocalCloud.Tests.Host;
 
 namespace Quorum.LocalCloud.Tests.Ec2;
 
-/// <summary>Scaling activities on the real infrastructure's graph.</summary>
+/// <summary>Tests Auto Scaling activities, using the resource graph of the real Pulumi program.</summary>
 public sealed class AutoScalingTests : IAsyncLifetime
 {
     private const string Group = "quorum-test-es-a1";
@@ -33,8 +33,8 @@ public sealed class AutoScalingTests : IAsyncLifetime
     public ValueTask DisposeAsync() => _cloud.DisposeAsync();
 
     [Theory]
-    [InlineData("deploy", "says Successful: Launching a new EC2 instance: i-")]
-    [InlineData("nightly", "says Successful: Launching a new EC2 instance: i-")]
+    [InlineData("deploy", "reports Successful: Launching a new EC2 instance: i-")]
+    [InlineData("nightly", "reports Successful: Launching a new EC2 instance: i-")]
     [InlineData("task", "could not be read (AccessDenied")]
     public async Task LastActivity_AskedByARole_IsToldIfItHasTheRight(string role, string said)
     {

@@ -9,7 +9,7 @@ using Quorum.Registry;
 
 namespace Quorum.LocalCloud.Tests.Ecr;
 
-/// <summary>A registry whose images Amazon Inspector scans.</summary>
+/// <summary>Tests an ECR registry that uses enhanced scanning by Amazon Inspector.</summary>
 public sealed class EnhancedScanTests
 {
     private const string Ecr = "AmazonEC2ContainerRegistry_V20150921";
@@ -51,7 +51,7 @@ public sealed class EnhancedScanTests
     [InlineData("", "scanned, no findings")]
     public async Task Gate_NothingCritical_Passes(string answer, string said) => Assert.Equal(said, await GateAsync(true, answer));
 
-    /// <param name="answers">The severities in each answer; the last answer stays.</param>
+    /// <param name="answers">The severities in each successive response. The last response is repeated.</param>
     private static async Task<string> GateAsync(bool justPushed, params string[] answers)
     {
         using var inspector = new Inspector(answers);

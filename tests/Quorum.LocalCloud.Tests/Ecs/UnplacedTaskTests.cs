@@ -10,7 +10,7 @@ namespace Quorum.LocalCloud.Tests.Ecs;
 public sealed class UnplacedTaskTests
 {
     [Theory]
-    [InlineData("ECS_APPARMOR_CAPABLE=true", 512, "has not registered com.amazonaws.ecs.capability.selinux")]
+    [InlineData("ECS_APPARMOR_CAPABLE=true", 512, "has not registered com.amazonaws.ecs.capability.selinux, which the task requires")]
     [InlineData("ECS_APPARMOR_CAPABLE=true\nECS_SELINUX_CAPABLE=true", 99_999, "has insufficient memory available")]
     public async Task Read_TaskThatFitsNoInstance_SaysWhatIsMissing(string userData, int memory, string why)
     {

@@ -9,8 +9,8 @@ using Quorum.Models.Kernel;
 namespace Quorum.LocalCloud.Tests.Elasticsearch;
 
 /// <summary>
-/// The law: the plan refuses a template exactly when its index would be red, and warns only when it would be yellow.
-/// The allocator of the simulated nodes is the judge.
+/// Checks that Plan refuses an index template exactly when its index would be red, and warns only when the index would be yellow. The
+/// simulated nodes' shard allocator provides the expected result.
 /// </summary>
 public sealed class PlacementLawTests
 {
@@ -32,7 +32,7 @@ public sealed class PlacementLawTests
             var planned = Planned(slots, settings);
             var health = HealthOfIndex(slots, settings);
 
-            // The allocator does not search, so a tight limit of shards can leave a replica that would fit.
+            // The allocator does not backtrack, so a tight total_shards_per_node can leave a replica unassigned even though it would fit.
             var isTight = settings.ContainsKey(Placement.ShardsPerNode) && planned == HealthStatus.Green;
             var agrees = planned == health || (isTight && health == HealthStatus.Yellow);
             Assert.True(agrees, $"seed {seed}: planned {planned}, but {health} with {string.Join(' ', settings)}");

@@ -4,7 +4,7 @@ using static Quorum.LocalCloud.Tests.Elasticsearch.SecuredCluster;
 
 namespace Quorum.LocalCloud.Tests.Elasticsearch;
 
-/// <summary>What a login may do. The trial <c>parity</c> holds the same rules against a real node.</summary>
+/// <summary>Tests permissions on simulated nodes. The end-to-end test <c>parity</c> checks the same rules on a real node.</summary>
 public sealed class RightsTests(SecuredCluster cluster) : IClassFixture<SecuredCluster>
 {
     private const string ReadsAll = """{"indices":[{"names":"*","privileges":["read","view_index_metadata"]}]}""";

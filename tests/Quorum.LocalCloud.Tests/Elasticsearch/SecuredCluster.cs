@@ -4,7 +4,9 @@ using Quorum.LocalCloud.Tests.Specification;
 
 namespace Quorum.LocalCloud.Tests.Elasticsearch;
 
-/// <summary>Simulated nodes with security, and an index of each kind with one document.</summary>
+/// <summary>
+/// Simulated nodes with security enabled. They hold regular, dot-prefixed, hidden and system indices with one document each.
+/// </summary>
 public sealed class SecuredCluster : IAsyncLifetime
 {
     public const string Elastic = "elastic";
@@ -37,7 +39,7 @@ public sealed class SecuredCluster : IAsyncLifetime
         return name;
     }
 
-    /// <param name="request">The method and the target.</param>
+    /// <param name="request">The HTTP method and path, separated by a space.</param>
     public async Task<NodeAnswer> SendAsync(string user, string request, string? body = null, string? runAs = null)
     {
         var parts = request.Split(' ', 2);

@@ -35,7 +35,7 @@ public sealed class SnapshotTests
 
         // With nothing in it, a drill says what to do.
         var none = await Assert.ThrowsAsync<StageException>(() => DrillAsync(Client(cluster)));
-        Assert.Contains("holds no index with 1 to", none.Message, StringComparison.Ordinal);
+        Assert.Contains("holds no index that still exists in the cluster and has documents", none.Message, StringComparison.Ordinal);
         var other = await Assert.ThrowsAsync<StageException>(() => DrillAsync(Client(cluster), "books"));
         Assert.Contains("holds no index books", other.Message, StringComparison.Ordinal);
     }
@@ -225,7 +225,7 @@ public sealed class SnapshotTests
             () => new ClusterSnapshots(Client(cluster), bucket, SystemClock.Instance).EnsureAsync(Progress, default));
 
         Assert.Contains("repository-s3", failed.WayOut, StringComparison.Ordinal);
-        Assert.DoesNotContain("rights", failed.WayOut, StringComparison.Ordinal);
+        Assert.DoesNotContain("permissions", failed.WayOut, StringComparison.Ordinal);
     }
 
     private static ElasticsearchClient Client(SimulatedCluster cluster, HttpMessageHandler? handler = null) =>
