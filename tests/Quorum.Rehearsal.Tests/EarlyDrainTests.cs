@@ -3,7 +3,7 @@ using Quorum.Rollout;
 
 namespace Quorum.Rehearsal.Tests;
 
-/// <summary>The next set leaves the load balancer while the last one recovers.</summary>
+/// <summary>Tests that a roll takes the next set of slots out of the load balancer while the previous set is still recovering.</summary>
 public sealed class EarlyDrainTests
 {
     private static readonly Policy Balanced = ModelRoll.Quick with { BalancerDrain = TimeSpan.FromSeconds(65) };

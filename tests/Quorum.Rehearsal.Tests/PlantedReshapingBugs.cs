@@ -4,7 +4,7 @@ using Quorum.Rollout;
 
 namespace Quorum.Rehearsal.Tests;
 
-/// <summary>Bugs that a reshaping might have, each with the promise that it must break.</summary>
+/// <summary>Deliberate bugs in reshaping (changing a cluster's slots or roles), each with the invariant that must detect it.</summary>
 internal static class PlantedReshapingBugs
 {
     public static readonly (string Name, string Breaks, Hooks Bug)[] All =

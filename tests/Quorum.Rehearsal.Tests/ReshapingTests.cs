@@ -56,7 +56,10 @@ public sealed class ReshapingTests
         Docs.Planted.AssertSame("reshaping bugs", table);
     }
 
-    /// <summary>To die before a call's effect is to die after that of the call before it.</summary>
+    /// <summary>
+    /// Kills the runner only after each call has taken effect, because a kill before a call is equivalent to a kill after the previous
+    /// call.
+    /// </summary>
     [Theory]
     [MemberData(nameof(WayNames))]
     [Trait(Tier.Name, Tier.Ci)]
@@ -99,7 +102,7 @@ public sealed class ReshapingTests
 
         Assert.Empty(result.Violations);
         Assert.Equal("Halted: drain-stalled, Completed", string.Join(", ", result.Ends));
-        Assert.Matches(@"6 copies \(\d+ MiB\) left on .* \[logs\]\[0\] is not moving: .*filter", string.Join('\n', result.Timeline));
+        Assert.Matches(@"6 shard copies \(\d+ MiB\) left on .* \[logs\]\[0\] is not moving: .*filter", string.Join('\n', result.Timeline));
     }
 
     [Fact]
@@ -138,7 +141,7 @@ public sealed class ReshapingTests
 
         var result = Rehearse.Run(Between(1, Six, Six), trace: false, runner => runner.Hooks = counting);
 
-        // A roll looks once to decide, and once for leftovers.
+        // A roll reads the cluster once to decide what to do, and once to check for leftover settings.
         Assert.Equal((RehearsalEnd.Completed, 0), (result.End, result.Stops));
         Assert.InRange(reads, 1, 2);
     }
@@ -154,7 +157,7 @@ public sealed class ReshapingTests
         Assert.Equal(result.Timeline, again.Timeline);
     }
 
-    /// <summary>Saves playing the seeds in which a promise is not at stake.</summary>
+    /// <summary>Returns whether a scenario can violate the given invariant, so that the test can skip the seeds that cannot.</summary>
     private static bool CanBreak(Scenario scenario, string promise) => promise switch
     {
         "only-copy" => scenario.Reshaping!.DeadSlot is not null && scenario.Indices.Any(index => index.Replicas == 0),

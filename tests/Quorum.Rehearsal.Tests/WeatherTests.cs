@@ -5,12 +5,14 @@ using Quorum.Rollout;
 
 namespace Quorum.Rehearsal.Tests;
 
-/// <summary>On a healthy cluster the work gets done, however busy it is, and progress is never a failure.</summary>
+/// <summary>
+/// Checks that a roll of a healthy cluster finishes under any background load, and never times out while it makes progress.
+/// </summary>
 public sealed class WeatherTests
 {
     private const int MostSeeds = 400;
 
-    /// <summary>Shorter than the waits of these tests, so that they need not play hours.</summary>
+    /// <summary>A policy whose time limits are shorter than the waits in these tests, so that the tests need not simulate hours.</summary>
     private static readonly Policy Impatient = ModelRoll.Quick with
     {
         RecoveryBudget = TimeSpan.FromMinutes(5),
@@ -113,7 +115,9 @@ public sealed class WeatherTests
         Assert.Equal((RollEnd.Halted, "green"), (result.End, result.Decision.Why?.Name));
     }
 
-    /// <summary>A roll that knows no node's rate takes no move for a long one, and so cancels none.</summary>
+    /// <summary>
+    /// Compares a normal roll with a roll that cannot see the nodes' recovery rates, and therefore never cancels a slow shard move.
+    /// </summary>
     [Fact]
     public void Roll_WhoseCopiesReturnBehindLongMoves_CancelsThemAndEndsSooner()
     {
@@ -137,7 +141,10 @@ public sealed class WeatherTests
         });
     }
 
-    /// <summary>A roll that sees no bytes cancels nothing, which shows that the situation would turn the cluster red.</summary>
+    /// <summary>
+    /// The control case hides recovery progress from the roll, so no shard move is cancelled. It proves that the cluster would turn red
+    /// without the cancellation.
+    /// </summary>
     [Theory]
     [InlineData(true)]
     [InlineData(false)]

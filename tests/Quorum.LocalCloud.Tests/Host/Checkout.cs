@@ -6,10 +6,10 @@ using Quorum.Settings;
 
 namespace Quorum.LocalCloud.Tests.Host;
 
-/// <summary>This repository's cluster with one slot a zone, with its embedded AWS in this process.</summary>
+/// <summary>Sets up a copy of this repository's cluster with one slot per zone, on an embedded AWS in the test process.</summary>
 internal static class Checkout
 {
-    /// <param name="root">An empty folder, which gets the files.</param>
+    /// <param name="root">An empty folder that the repository's files are copied to.</param>
     public static async Task<(TestCloud Cloud, QuorumSettings Settings)> StartAsync(
         string root, Action<WebApplication, World, AwsOperations>? areas = null, params (string Name, string Value)[] given)
     {

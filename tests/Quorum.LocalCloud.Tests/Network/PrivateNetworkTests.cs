@@ -12,7 +12,10 @@ using Quorum.Settings;
 
 namespace Quorum.LocalCloud.Tests.Network;
 
-/// <summary>Whole machines without the addresses or the ports are played by <c>tests/desks</c>.</summary>
+/// <summary>
+/// Tests the embedded AWS's private network. <c>tests/desks</c> covers machines on which the loopback addresses or the ports are
+/// unavailable.
+/// </summary>
 public sealed class PrivateNetworkTests : IAsyncLifetime
 {
     private static readonly string[] Slots = ["es-a1", "es-b1", "es-c1"];
@@ -88,7 +91,7 @@ public sealed class PrivateNetworkTests : IAsyncLifetime
         Assert.Equal((HttpRequestError.ProxyTunnelError, false), (failed.HttpRequestError, other.Pending()));
     }
 
-    /// <summary>Only with this exit code does the pipeline send a write to the next node.</summary>
+    /// <summary>The pipeline retries a write on the next node only if curl exits with code 7 (connection refused).</summary>
     [Fact]
     public async Task Bastion_ANodeThatIsDown_ReportsARefusedConnection()
     {

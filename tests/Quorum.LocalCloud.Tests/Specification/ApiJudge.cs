@@ -4,19 +4,19 @@ using static Quorum.LocalCloud.Tests.Specification.ApiTypes;
 
 namespace Quorum.LocalCloud.Tests.Specification;
 
-/// <summary>A request and its answer.</summary>
+/// <summary>An HTTP request and its response.</summary>
 /// <param name="Target">The path with its query.</param>
 internal sealed record Exchange(string Method, string Target, string Body, int Status, string Answer)
 {
     public string Path => Target.Split('?')[0];
 }
 
-/// <summary>Says where a request or its answer differs from Elasticsearch's API specification.</summary>
+/// <summary>Reports where a request or its response differs from Elasticsearch's API specification.</summary>
 internal sealed class ApiJudge(JsonNode schema)
 {
     private readonly Dictionary<string, JsonNode> _types = Items(schema["types"]).ToDictionary(type => Key(type["name"]));
 
-    /// <returns>Each starts with the specification's name of the API.</returns>
+    /// <returns>The differences. Each starts with the name that the specification uses for the API.</returns>
     public IEnumerable<string> Remarks(Exchange exchange)
     {
         if (Endpoint(exchange) is not { } endpoint) return [$"{exchange.Method} {exchange.Path} is no API"];
@@ -30,7 +30,7 @@ internal sealed class ApiJudge(JsonNode schema)
             .Select(remark => $"{endpoint["name"]}: {remark}").Distinct();
     }
 
-    /// <summary>Each method and path of the specification, with the parameters of its query.</summary>
+    /// <summary>Returns each method and path in the specification, with its query parameters.</summary>
     public IEnumerable<(string Method, string Path, IEnumerable<string> Parameters)> Apis() =>
         from endpoint in Items(schema["endpoints"])
         let query = endpoint["request"] is null ? null : _types[Key(endpoint["request"])]["query"]
@@ -38,7 +38,7 @@ internal sealed class ApiJudge(JsonNode schema)
         from method in Items(url["methods"])
         select ($"{method}", $"{url["path"]}", Items(query).Select(parameter => $"{parameter["name"]}"));
 
-    // As in Elasticsearch, a fixed word wins over a placeholder, from left to right.
+    // As in Elasticsearch, a literal path segment takes precedence over a placeholder, from left to right.
     private JsonNode? Endpoint(Exchange exchange)
     {
         var given = exchange.Path.Split('/', StringSplitOptions.RemoveEmptyEntries);
@@ -70,7 +70,8 @@ internal sealed class ApiJudge(JsonNode schema)
     {
         if (body.Length == 0) return (bool?)endpoint["requestBodyRequired"] == true ? ["request is missing"] : [];
         var types = new ApiTypes(_types, isWhole: true, readsText: true);
-        // Any line would pass as a document. Quorum's bulks have an action on every second line.
+        // Only the action lines are checked, because any JSON is a valid document. In Quorum's bulk requests, every second line is an
+        // action.
         return $"{endpoint["name"]}" == "bulk"
             ? body.TrimEnd().Split('\n').Chunk(2)
                 .SelectMany(lines => types.OfNamed("_global.bulk.OperationContainer", JsonNode.Parse(lines[0]), "request[]"))

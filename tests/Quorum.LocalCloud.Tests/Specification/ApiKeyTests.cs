@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 
 namespace Quorum.LocalCloud.Tests.Specification;
 
-/// <summary>The API keys of simulated nodes. Each expected answer is that of a real node of 8.19.21.</summary>
+/// <summary>Tests API keys on simulated nodes. Each expected response comes from a real Elasticsearch 8.19.21 node.</summary>
 public sealed class ApiKeyTests : IAsyncLifetime
 {
     private const string Keys = "/_security/api_key", Owner = "owner";
@@ -112,7 +112,7 @@ public sealed class ApiKeyTests : IAsyncLifetime
     private async Task<(int Books, int Films)> ReadAsync(HttpMessageInvoker login) =>
         (await StatusAsync("GET /books/_search", login), await StatusAsync("GET /films/_search", login));
 
-    /// <param name="request">Method, path and body, with blanks between them.</param>
+    /// <param name="request">The method, path and body, separated by spaces.</param>
     private async Task<int> StatusAsync(string request, HttpMessageInvoker? login = null)
     {
         var parts = request.Split(' ', 3);

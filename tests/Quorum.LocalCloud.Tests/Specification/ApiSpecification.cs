@@ -7,7 +7,7 @@ using System.Text.Json.Nodes;
 
 namespace Quorum.LocalCloud.Tests.Specification;
 
-/// <summary>Elastic's own description of its REST API, as it publishes it on npm.</summary>
+/// <summary>The specification of Elasticsearch's REST API that Elastic publishes on npm.</summary>
 internal static class ApiSpecification
 {
     public const string Eight = "8.19.1", Nine = "9.5.0";
@@ -16,7 +16,7 @@ internal static class ApiSpecification
 
     private static readonly ConcurrentDictionary<string, Lazy<Task<JsonNode>>> Loaded = new();
 
-    /// <summary>Skips the test where the package cannot be had.</summary>
+    /// <summary>Returns a validator for the given version. Skips the test if the npm package cannot be downloaded.</summary>
     public static async Task<ApiJudge> JudgeAsync(string version) =>
         new(await Loaded.GetOrAdd(version, _ => new(() => LoadAsync(version))).Value);
 
@@ -34,7 +34,7 @@ internal static class ApiSpecification
         throw new InvalidDataException($"{archive} has no dist/schema.json.");
     }
 
-    // Only one file is read, so the package is not installed: nothing of it runs, and it needs no dependencies.
+    // The package is downloaded but not installed, because only one file is needed. None of its code runs, and no dependencies are fetched.
     private static async Task DownloadAsync(string version, string archive)
     {
         var folder = Directory.CreateDirectory($"{archive}.{Environment.ProcessId}");

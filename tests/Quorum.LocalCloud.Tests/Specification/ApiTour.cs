@@ -7,7 +7,7 @@ using Quorum.Secrets;
 
 namespace Quorum.LocalCloud.Tests.Specification;
 
-/// <summary>One call of the tour, and what was said during it.</summary>
+/// <summary>One call of the Elasticsearch client, with the requests and responses that it caused.</summary>
 internal sealed record RecordedCall(string Text, Func<Task> Make, IReadOnlyList<Exchange> Exchanges);
 
 /// <summary>Calls each method of the client, and then the routes of the simulated nodes that the client does not use.</summary>
@@ -18,14 +18,14 @@ internal sealed class ApiTour(RecordedCluster cluster)
 
     private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
 
-    /// <summary>The text of each call of the client that sent something.</summary>
+    /// <summary>The source text of each client call that sent at least one request.</summary>
     public List<string> Calls { get; } = [];
 
     public List<RecordedCall> Recorded { get; } = [];
 
     private ElasticsearchClient Client { get; set; } = cluster.Client;
 
-    /// <summary>After the tour: makes one of its calls again, with another client.</summary>
+    /// <summary>Repeats a recorded call with a different client. Use this only after all calls have been recorded.</summary>
     public Task RepeatAsync(RecordedCall call, ElasticsearchClient client)
     {
         Client = client;
@@ -198,7 +198,7 @@ internal sealed class ApiTour(RecordedCluster cluster)
         await Call(() => Client.DeleteRepositoryAsync("backup", default));
     }
 
-    // The filter keeps the number of polls from deciding what is judged.
+    // filter_path keeps in-progress responses minimal, so the set of validated fields does not depend on the number of polls.
     private Task<NodeAnswer> SnapshotsEndAsync() => NodeClient.UntilAsync(
         () => cluster.SendAsync("GET", "/_snapshot/backup/_all?filter_path=snapshots.state"),
         answer => answer.Text.Contains("SUCCESS") && !answer.Text.Contains("IN_PROGRESS"));

@@ -3,14 +3,15 @@ using System.Text.Json.Nodes;
 
 namespace Quorum.LocalCloud.Tests.Specification;
 
-/// <summary>Holds JSON against the specification's types. A remark names the field's path, with * for keys that are data.</summary>
-/// <param name="isWhole">False where <c>filter_path</c> may have removed required fields.</param>
-/// <param name="readsText">Elasticsearch reads numbers and booleans from text, but does not answer so.</param>
+/// <summary>Validates JSON against the specification's types. Each finding contains the field's path, with * for dictionary keys.</summary>
+/// <param name="isWhole">False if <c>filter_path</c> may have removed required fields.</param>
+/// <param name="readsText">Whether numbers and booleans may be strings. Elasticsearch accepts them in requests, but does not respond with
+/// them.</param>
 internal sealed class ApiTypes(IReadOnlyDictionary<string, JsonNode> types, bool isWhole, bool readsText)
 {
     private static readonly Dictionary<string, Bound> NoGenerics = [];
 
-    /// <summary>A type with the values of the generic parameters that it may name.</summary>
+    /// <summary>A type, together with the arguments of the generic parameters that it may refer to.</summary>
     private sealed record Bound(JsonNode Type, Dictionary<string, Bound> Generics);
 
     public static string Key(JsonNode? name) => $"{name?["namespace"]}.{name?["name"]}";
@@ -43,7 +44,7 @@ internal sealed class ApiTypes(IReadOnlyDictionary<string, JsonNode> types, bool
             ("dictionary_of", JsonObject pairs) => pairs.SelectMany(pair => Inner(type["value"]!, pair.Value, $"{path}.*")),
             ("array_of", _) => [$"{path} is no list"],
             ("dictionary_of", _) => [$"{path} is no object"],
-            // The nearest choice is one whose kind fits, with the fewest remarks.
+            // Report the union member that matches best: its JSON kind must fit, and it must have the fewest findings.
             ("union_of", _) => Items(type["items"]).Select(choice => Inner(choice, value, path).ToList())
                 .MinBy(remarks => (remarks.Exists(remark => remark.StartsWith($"{path} ", StringComparison.Ordinal)), remarks.Count))!,
             _ => Instance(bound, value, path),
@@ -57,7 +58,7 @@ internal sealed class ApiTypes(IReadOnlyDictionary<string, JsonNode> types, bool
         var name = bound.Type["type"]!;
         if (bound.Generics.TryGetValue(Key(name), out var given)) return Check(given, value, path);
         if ($"{name["namespace"]}" == "_builtins") return IsOfKind($"{name["name"]}", value) ? [] : [$"{path} is no {name["name"]}"];
-        // What is left is a generic parameter that stands for the user's document.
+        // A type without a definition is a generic parameter for the user's document, so any value is valid.
         return types.TryGetValue(Key(name), out var definition) ? Defined(definition, Bind(definition, bound), value, path) : [];
     }
 

@@ -5,7 +5,7 @@ using Quorum.LocalCloud.Tests.Elasticsearch;
 
 namespace Quorum.LocalCloud.Tests.Specification;
 
-/// <summary>Every API of the specification is either the simulator's own, or refused in the simulator's name.</summary>
+/// <summary>Checks that the simulator either implements each API in the specification, or rejects the API as not simulated.</summary>
 public sealed partial class OtherApisTests
 {
     [Theory]
@@ -30,7 +30,7 @@ public sealed partial class OtherApisTests
             problems.UnionWith(parameters.Except(route.Parameters).Where(name => !OtherApis.HasParameter(name)).Select(name => $"?{name}"));
         }
 
-        Assert.True(taken > cluster.Runtime.Routes.Count, $"only {taken} APIs were looked at");
+        Assert.True(taken > cluster.Runtime.Routes.Count, $"only {taken} APIs were checked");
         Assert.True(problems.Count == 0, $"Add these to {nameof(OtherApis)}:\n{string.Join('\n', problems)}");
     }
 

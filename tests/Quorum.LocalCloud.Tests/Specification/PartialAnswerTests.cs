@@ -5,8 +5,8 @@ using Quorum.Elasticsearch;
 namespace Quorum.LocalCloud.Tests.Specification;
 
 /// <summary>
-/// A partial answer is never read as a whole one, in any call. Each call of <see cref="ApiTour"/> is made again, and gets its recorded
-/// answers with one sign that something is missing. <see cref="SpecificationTests"/> sees to it that the tour has every call.
+/// Checks that no client call treats a partial response as complete. Each call in <see cref="ApiTour"/> is replayed against its recorded
+/// responses, with one marker of a partial result added. <see cref="SpecificationTests"/> ensures that every client method is covered.
 /// </summary>
 public sealed class PartialAnswerTests(ITestOutputHelper output)
 {
@@ -27,17 +27,17 @@ public sealed class PartialAnswerTests(ITestOutputHelper output)
         ["task failures"] = """{"task_failures":[{}]}""",
     };
 
-    /// <summary>The calls that may return all the same, and with which signs.</summary>
+    /// <summary>The calls that may succeed despite a partial response, and the markers that each call tolerates.</summary>
     private static readonly Dictionary<string, string[]> MayReturn = new()
     {
-        // The result says that the time ran out.
+        // The return value reports the timeout.
         [nameof(ElasticsearchClient.WaitAsync)] = ["timeout"],
         // The write is acknowledged although a replica failed.
         [nameof(ElasticsearchClient.CreateDocumentAsync)] = ["shard", "absent shard"],
-        // They judge each item.
+        // Bulk calls check the result of each item themselves.
         [nameof(ElasticsearchClient.BulkCreateAsync)] = ["errors"],
         [nameof(ElasticsearchClient.CopyDocumentsAsync)] = ["errors"],
-        // The result says that no node gave a usable answer.
+        // The return value reports that no node gave a usable response.
         [nameof(ElasticsearchClient.WhyAwayAsync)] = [.. Signs.Keys],
         [nameof(ElasticsearchClient.ClusterOfAsync)] = [.. Signs.Keys],
     };
@@ -53,7 +53,7 @@ public sealed class PartialAnswerTests(ITestOutputHelper output)
         var cases = 0;
         foreach (var call in tour.Recorded.Where(call => call.Exchanges.Any(CanHoldASign)))
         {
-            // Without a sign the call succeeds, so a failure below comes from the sign.
+            // Check first that the call succeeds with the unmodified response, so that any later failure is caused by the marker.
             await RepeatAsync(call, "{}");
 
             var method = call.Text.Split("Client.")[1].Split('(')[0];
@@ -67,7 +67,7 @@ public sealed class PartialAnswerTests(ITestOutputHelper output)
 
         output.WriteLine($"{cases} cases");
         Assert.True(cases > 50 * Signs.Count, $"only {cases} cases");
-        Assert.True(believed is [], $"{believed.Count} of {cases} partial answers passed for whole ones:\n{string.Join('\n', believed)}");
+        Assert.True(believed is [], $"{believed.Count} of {cases} partial responses were accepted:\n{string.Join('\n', believed)}");
 
         async Task RepeatAsync(RecordedCall call, string sign)
         {
@@ -79,10 +79,13 @@ public sealed class PartialAnswerTests(ITestOutputHelper output)
     private static bool CanHoldASign(Exchange exchange) =>
         exchange.Status < 300 && exchange.Answer.StartsWith('{') && !IsSurvey(exchange);
 
-    /// <summary>A client of several nodes sends this now and then to find a member. The client of the playback has only one.</summary>
+    /// <summary>
+    /// Recognizes the request that a multi-node client occasionally sends to find a cluster member. The replay client knows only one node,
+    /// so it does not send this request.
+    /// </summary>
     private static bool IsSurvey(Exchange exchange) => exchange.Target.Contains("=cluster_uuid,master_node", StringComparison.Ordinal);
 
-    /// <summary>Gives each request the next answer that was recorded for its target.</summary>
+    /// <summary>Responds to each request with the next response that was recorded for the same method and URL.</summary>
     private sealed class Playback(IEnumerable<Exchange> exchanges, string sign) : HttpMessageHandler
     {
         private readonly List<Exchange> _left = [.. exchanges];

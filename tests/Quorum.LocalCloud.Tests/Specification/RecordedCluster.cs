@@ -9,7 +9,7 @@ using Quorum.Secrets;
 
 namespace Quorum.LocalCloud.Tests.Specification;
 
-/// <summary>Three simulated nodes with security on, and all that is said to them through this class.</summary>
+/// <summary>Runs three simulated nodes with security enabled, and records the requests and responses.</summary>
 internal sealed class RecordedCluster : IAsyncDisposable
 {
     public const string Password = "aPasswordOfThisTest";
@@ -42,7 +42,7 @@ internal sealed class RecordedCluster : IAsyncDisposable
         foreach (var node in Client.Nodes)
             await NodeClient.UntilAsync(
                 () => SendAsync(_superuser, node, "GET", "/_cluster/health?wait_for_nodes=3", null), answer => answer.Status == 200);
-        // What nodes say while they start differs from run to run.
+        // Discard the responses from startup, because they differ from run to run.
         Exchanges.Clear();
     }
 
@@ -56,7 +56,7 @@ internal sealed class RecordedCluster : IAsyncDisposable
         return client;
     }
 
-    /// <param name="login">Null: the superuser.</param>
+    /// <param name="login">The logged-in client to use, or null for the superuser.</param>
     public Task<NodeAnswer> SendAsync(string method, string target, string? body = null, HttpMessageInvoker? login = null) =>
         SendAsync(login ?? _superuser, Client.Nodes[0], method, target, body);
 

@@ -8,7 +8,9 @@ using Quorum.Snapshots.Restore;
 
 namespace Quorum.LocalCloud.Tests.Specification;
 
-/// <summary>Today's aliases win at every moment of a restore, and not only at its end.</summary>
+/// <summary>
+/// Checks that the cluster's current aliases take precedence over the snapshot's aliases throughout a restore, not only after it.
+/// </summary>
 public sealed class RestoredAliasLawTests
 {
     private const string Green = "/_cluster/health?wait_for_status=green&timeout=60s";
@@ -67,7 +69,7 @@ public sealed class RestoredAliasLawTests
     {
         private readonly HttpMessageInvoker _nodes = cluster.LogIn("elastic");
 
-        /// <summary>The index that took each write, or null for a refusal.</summary>
+        /// <summary>For each write, the index that received it, or null if the write was rejected.</summary>
         public ConcurrentBag<string?> Reached { get; } = [];
 
         protected override async Task<HttpResponseMessage> SendAsync(

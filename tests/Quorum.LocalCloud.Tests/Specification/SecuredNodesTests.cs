@@ -6,7 +6,7 @@ using Quorum.Secrets;
 
 namespace Quorum.LocalCloud.Tests.Specification;
 
-/// <summary>Calls that only work with the right privileges, made with the roles that Quorum gives.</summary>
+/// <summary>Tests calls that need specific privileges, using the Elasticsearch roles that Quorum creates.</summary>
 public sealed class SecuredNodesTests
 {
     [Fact]

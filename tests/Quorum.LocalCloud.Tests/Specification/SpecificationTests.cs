@@ -11,10 +11,10 @@ public sealed class SpecificationTests(ITestOutputHelper output)
 
     private static readonly string[] MethodsWithoutOwnRequest =
     [
-        nameof(ElasticsearchClient.InTurnAsync), // lists nodes for requests that go past the client
+        nameof(ElasticsearchClient.InTurnAsync), // lists nodes for requests that bypass the client
         nameof(ElasticsearchClient.RunJobAsync), // runs a script on the bastion
-        nameof(ElasticsearchClient.SurveyAsync), // the tour calls it through WhyAwayAsync
-        nameof(ElasticsearchClient.TurnToAnotherAsync), // sends the request of WhyAwayAsync, or none
+        nameof(ElasticsearchClient.SurveyAsync), // is covered indirectly, through WhyAwayAsync
+        nameof(ElasticsearchClient.TurnToAnotherAsync), // sends either the same request as WhyAwayAsync or no request
     ];
 
     [Theory]
@@ -62,7 +62,7 @@ public sealed class SpecificationTests(ITestOutputHelper output)
             .. remarks.Except(known).Order(StringComparer.Ordinal).Select(remark => $"new remark: {remark}"),
             .. known.Except(remarks).Select(remark => $"no longer so: {remark}"),
         ];
-        Assert.True(problems.Length == 0, $"Mend these, or change {nameof(ApiTour)} or known-remarks.txt:\n{string.Join('\n', problems)}");
+        Assert.True(problems.Length == 0, $"Fix these, or change {nameof(ApiTour)} or known-remarks.txt:\n{string.Join('\n', problems)}");
     }
 
     private static List<string> ClientMethods() =>

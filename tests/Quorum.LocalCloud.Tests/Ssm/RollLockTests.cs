@@ -6,7 +6,7 @@ using Quorum.Rollout;
 
 namespace Quorum.LocalCloud.Tests.Ssm;
 
-/// <summary>The cluster's lock in Parameter Store.</summary>
+/// <summary>Tests the cluster's lock in SSM Parameter Store.</summary>
 public sealed class RollLockTests : IAsyncLifetime
 {
     private const string Name = "/quorum/q/roll/lock";

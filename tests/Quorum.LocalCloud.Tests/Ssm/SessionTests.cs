@@ -16,7 +16,7 @@ using Quorum.LocalCloud.Tests.Host;
 
 namespace Quorum.LocalCloud.Tests.Ssm;
 
-/// <summary>Sessions of the nightly role on the real infrastructure's graph.</summary>
+/// <summary>Tests Session Manager sessions under the nightly IAM role, with the resources that the real Pulumi program declares.</summary>
 public sealed class SessionTests : IAsyncLifetime
 {
     private const string Document = "quorum-test-tunnel", Node = "es-a1.quorum-test.internal";
@@ -103,7 +103,7 @@ public sealed class SessionTests : IAsyncLifetime
         clock.Skipped = SessionTunnels.DoubtedIsKept;
         await AskAsync(10);
 
-        // The client of this test repeats nothing, so one throttled call would fail.
+        // This test's AWS client does not retry, so a single throttled call would fail the test.
         await Task.WhenAll("a2 b1 b2 c1 c2".Split(' ').Select(async slot =>
             await (await tunnels.ConnectAsync($"es-{slot}.quorum-test.internal", default)).DisposeAsync()));
         var started = tunnels.ProcessIds;
@@ -161,7 +161,7 @@ public sealed class SessionTests : IAsyncLifetime
         return new(new SessionAWSCredentials(name, "secret", "token"), _cloud.Config<AmazonSimpleSystemsManagementConfig>());
     }
 
-    /// <summary>Its time moves only when the test says so.</summary>
+    /// <summary>A clock that advances only when the test sets it forward.</summary>
     private sealed class SkippingClock : IClock
     {
         public TimeSpan Skipped { get; set; }

@@ -16,7 +16,7 @@ public sealed class ByteRateTests
     [InlineData(null, null)]
     public void Rate_AsElasticsearchTakesIt_IsItsBytes(string? text, long? bytes) => Assert.Equal(bytes, ByteRate.Parse(text));
 
-    /// <summary>Callers divide by it.</summary>
+    /// <summary>The parsed rate must never be zero, because callers divide by it.</summary>
     [Fact]
     public void Rate_OfAnyText_IsUnsetOrAboveZero()
     {

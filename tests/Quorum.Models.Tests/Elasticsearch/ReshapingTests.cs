@@ -195,7 +195,7 @@ public sealed class ReshapingTests
         Assert.False(Start("es-a2", Hot).Joined);
     }
 
-    /// <summary>Three dedicated masters, and these nodes.</summary>
+    /// <summary>Forms a cluster of three dedicated masters and the given nodes.</summary>
     private void Form(params (string Name, NodeRoles Roles)[] nodes)
     {
         foreach (var name in _scene.Masters) Start(name, NodeRoles.Master, start => start with { InitialMasterNodes = _scene.Masters });

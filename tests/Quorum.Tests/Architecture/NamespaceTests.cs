@@ -2,7 +2,7 @@ using Quorum.Tests.Images;
 
 namespace Quorum.Tests.Architecture;
 
-/// <summary>A type has the namespace of its folder, unless a release has published it in another one.</summary>
+/// <summary>Checks that each type's namespace matches its folder, unless the type was already released in another namespace.</summary>
 public sealed class NamespaceTests
 {
     private const string List = "tests/Quorum.Tests/Architecture/released-namespaces.txt";
@@ -24,7 +24,7 @@ public sealed class NamespaceTests
         Assert.Empty(Listed.Except(misplaced.Select(type => type.FullName)));
     }
 
-    /// <summary>So the list can only shrink: a new type cannot be added to it.</summary>
+    /// <summary>Only released types may be listed as namespace exceptions, so the list can shrink but never gain a new type.</summary>
     [Fact]
     public void Types_OfTheList_AreAllReleased()
     {

@@ -3,14 +3,14 @@ using Quorum.Tests.Images;
 
 namespace Quorum.Tests.Architecture;
 
-/// <summary>A type as a source file declares it.</summary>
-/// <param name="Folder">The file's folder below the project, e.g. <c>Images</c>. It is empty at the top.</param>
+/// <summary>A type declaration that was found in a source file.</summary>
+/// <param name="Folder">The file's folder relative to the project, e.g. <c>Images</c>; empty for the project's root.</param>
 internal sealed record DeclaredType(string Namespace, string Name, string Folder, bool IsPublic)
 {
     public string FullName => $"{Namespace}.{Name}";
 }
 
-/// <summary>Finds the folder of each type in the paths of the source files, whatever its namespace says.</summary>
+/// <summary>Finds each type's folder from the path of its source file, regardless of the type's namespace.</summary>
 internal static partial class SourceTree
 {
     public static string RootNamespaceOf(string project) => project == "Quorum.Stages" ? "Quorum" : project;
@@ -39,7 +39,7 @@ internal static partial class SourceTree
     [GeneratedRegex(@"^namespace (?<name>[\w.]+);", RegexOptions.Multiline)]
     private static partial Regex Namespace();
 
-    // Only a type at the top of its namespace begins in the first column.
+    // The pattern skips nested types, because only a top-level declaration starts in the first column.
     [GeneratedRegex(
         @"^(?:(?<public>public)|internal) (?:[a-z]+ )*?"
             + @"(?:record struct|class|record|struct|enum|interface|delegate [^(]+) (?<name>[A-Z]\w*)",

@@ -3,7 +3,7 @@ using Quorum.Elasticsearch;
 
 namespace Quorum.Tests.Capacity;
 
-/// <summary>Series are in percent of the tier's disks, by the day; the present is day 0.</summary>
+/// <summary>Tests the disk growth forecast. Each series maps a day to the tier's disk usage in percent, and today is day 0.</summary>
 public sealed class GrowthTests
 {
     private const int Seeds = 40, Low = 85;
@@ -28,7 +28,7 @@ public sealed class GrowthTests
         ["growth that began a week ago"] = _ => new(day => 50 + Math.Max(day, -7)) { Days = 15 },
     };
 
-    // Close to the watermark, where a little growth would warn.
+    // These series stay close to the low watermark, so that even a small false growth estimate would trigger a warning.
     private static readonly Dictionary<string, Func<Random, Series>> Level = new()
     {
         ["flat"] = _ => new(_ => 84),
@@ -81,13 +81,13 @@ public sealed class GrowthTests
     {
         var room = Tell(WithStep(new(day => 75 + day), daysAgo: 3, -6), new(1));
 
-        Assert.Equal("data: 75 % used, +1.0 % a day; the low watermark in 10 days, unless data is deleted again", room.Lines[0]);
+        Assert.Equal("data: 75 % used, +1.0 % a day; reaches the low watermark in 10 days, unless data is deleted again", room.Lines[0]);
         Assert.False(room.IsUrgent);
     }
 
     [Fact]
     public void Forecast_WithUnderTwoDaysOfData_SaysSo() => Assert.Equal(
-        ["data: 40 % used; no forecast: it needs 2 days of data, and has 47 hours of the last week"],
+        ["data: 40 % used; no forecast: 2 days of metrics are needed, but only 47 hours of the last week had data"],
         Tell(new(day => 40 + 10 * day) { Days = 47 / 24.0 }, new(1)).Lines);
 
     [Fact]
@@ -127,21 +127,21 @@ public sealed class GrowthTests
         Used = day => series.Used(day) - height * Math.Clamp((-daysAgo - day) / (rampDays + 1e-9), 0, 1),
     };
 
-    /// <summary>The peaks lie on the series.</summary>
+    /// <summary>Adds a sawtooth pattern whose peaks follow the original series.</summary>
     private static Series WithTeeth(Random random, Series series, double days)
     {
         var (height, phase) = (random.Between(5, 15), random.NextDouble());
         return series with { Used = day => series.Used(day) - height * (1 - Fraction(day / days + phase)) };
     }
 
-    /// <summary>One of up to a day and a half, and every tenth hour.</summary>
+    /// <summary>Removes data points: one continuous gap of up to 36 hours, and a random tenth of the other hours.</summary>
     private static Series WithGaps(Random random, Series series)
     {
         var (start, days) = (-random.Between(0, 7), random.Between(0.2, 1.5));
         return series with { IsGap = day => (day >= start && day < start + days) || random.Next(10) == 0 };
     }
 
-    /// <summary>Each tooth is as high as the others, and takes from one to three days.</summary>
+    /// <summary>Returns a sawtooth series whose cycles all have the same height, but last between one and three days.</summary>
     private static Series UnevenTeeth(Random random)
     {
         List<double> drops = [random.Between(0.1, 1)];
@@ -157,7 +157,8 @@ public sealed class GrowthTests
 
     private static double Fraction(double number) => number - Math.Floor(number);
 
-    /// <param name="Used">Also in the future, which gives the true day.</param>
+    /// <param name="Used">The disk usage on a given day. It also covers future days, so that a test can compute the correct
+    /// forecast.</param>
     private sealed record Series(Func<double, double> Used)
     {
         public double Days { get; init; } = 7;

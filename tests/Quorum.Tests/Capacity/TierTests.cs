@@ -13,7 +13,7 @@ public sealed class TierTests
 
     private static readonly DiskWatermark Default = DiskWatermark.Parse(null);
 
-    /// <param name="name">It ends with the zone's letter and a number.</param>
+    /// <param name="name">The slot's name, which must end with the zone's letter and a digit.</param>
     internal static SlotOutputs Slot(string name, params string[] roles) => new()
     {
         Name = name,
@@ -65,17 +65,17 @@ public sealed class TierTests
         Assert.Equal([none, 9, none, 9, 9, 9], sum);
     }
 
-    /// <summary>The same bytes, before and after the change that was advised.</summary>
+    /// <summary>Both cases hold the same amount of data: before and after the volumes grow to the recommended size.</summary>
     [Theory]
     [InlineData(
         500, 61,
-        "data: 61 % used, +0.8 % a day; the low watermark in 30 days",
-        "  → VolumeSize 500 → 750: 750 GiB, no restart",
-        "data: too full to rebuild a lost zone's copies (over 57 %)")]
+        "data: 61 % used, +0.8 % a day; reaches the low watermark in 30 days",
+        "  → raise VolumeSize from 500 to 750: 750 GiB, no restart",
+        "data: too full (over 57 %) to rebuild the shards of a lost zone")]
     [InlineData(
         750, 61 / 1.5,
-        "data: 41 % used, +0.5 % a day; the low watermark in 83 days",
-        "data: too full to rebuild a lost zone's copies (over 57 %) in 30 days")]
+        "data: 41 % used, +0.5 % a day; reaches the low watermark in 83 days",
+        "data: too full (over 57 %) to rebuild the shards of a lost zone in 30 days")]
     public void Lines_OfAGrowingTier_FollowItsVolumes(int gib, double percent, params string[] expected) =>
         Assert.Equal(expected, Tell(Tiers(Three(), gib, percent).Single(), gibADay: 12).Lines);
 
@@ -96,7 +96,8 @@ public sealed class TierTests
 
     [Fact]
     public void Advice_ForTheLargestVolumes_IsMoreSlots() => Assert.Equal(
-        "  → no volume is large enough: raise SlotsPerZone", Tell(Tiers(Three(), 65_536, 80).Single(), gibADay: 900).Lines[1]);
+        "  → even the largest volume size is too small: raise SlotsPerZone",
+        Tell(Tiers(Three(), 65_536, 80).Single(), gibADay: 900).Lines[1]);
 
     [Fact]
     public void Issue_WithoutAForecast_IsNeitherOpenedNorClosed()
@@ -105,7 +106,7 @@ public sealed class TierTests
         var (unknown, flat, filling) = (new TierForecast(tier, null).Tell(false, _ => ""), Tell(tier, 0), Tell(tier, 15));
 
         Assert.Equal(["", "", "enough"], [Issue(), Issue(flat, unknown), Issue(flat)]);
-        Assert.Contains("the low watermark in 5 days\n  → VolumeSize", Issue(unknown, filling), StringComparison.Ordinal);
+        Assert.Contains("the low watermark in 5 days\n  → raise VolumeSize", Issue(unknown, filling), StringComparison.Ordinal);
 
         static string Issue(params TierRoom[] tiers) => new RoomReport(tiers).ForTheIssue;
     }

@@ -11,13 +11,15 @@ public sealed class CertificateLivesTests
     [Theory]
     [InlineData(1, 1000, true, "^$")]
     [InlineData(100, 1000, false, "^$")]
-    [InlineData(100, 1000, true, "^the slots that restart take fresh certificates")]
+    [InlineData(100, 1000, true, "^the slots that restart also get renewed certificates")]
     [InlineData(300, 1000, false, "^renew the nodes' certificates")]
     [InlineData(1, 500, false, "^extend the CA")]
     public void Plan_ByTheAgeOfTheCertificates_NamesWhatTheDeploymentRenews(int age, int caDaysLeft, bool rolls, string expected) =>
         Assert.Matches(expected, string.Join('\n', Lives(age, caDaysLeft).Planned(rolls)));
 
-    /// <summary>A new label restarts every slot, so a run that takes over an interrupted renewal must come to the same one.</summary>
+    /// <summary>
+    /// A run that resumes an interrupted renewal must compute the same renewal label, because a new label restarts every slot.
+    /// </summary>
     [Fact]
     public void Renewal_ThatIsDue_IsNamedAfterTheSigningThatTheNodesGet()
     {

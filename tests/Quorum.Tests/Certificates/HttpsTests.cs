@@ -4,7 +4,7 @@ using Quorum.Secrets;
 
 namespace Quorum.Tests.Certificates;
 
-/// <summary>What port 9200 presents, and that clients know its CA first.</summary>
+/// <summary>Tests which certificate the nodes present on port 9200, and that clients get a new CA before the nodes use it.</summary>
 public sealed class HttpsTests : IAsyncLifetime
 {
     private const string Source = "/quorum/q/https";
@@ -40,8 +40,8 @@ public sealed class HttpsTests : IAsyncLifetime
             (["-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----"], "damaged"),
             (good[1..], "root CA or an intermediate one is missing"),
             ([good[0], .. good[2..]], "root CA or an intermediate one is missing"),
-            ([.. good[..2], good[3]], "lacks the key"),
-            ([.. _ca.Issue(Hosts)[..3], good[3]], "lacks the key"),
+            ([.. good[..2], good[3]], "private key is missing"),
+            ([.. _ca.Issue(Hosts)[..3], good[3]], "private key is missing"),
             (_ca.Issue(Hosts[..1], days: -1), $"expired, or is not valid yet; its subjectAltName lacks DNS:{Hosts[1]},IP:{Hosts[2]}."),
         ];
         foreach (var (parts, reason) in cases)
@@ -58,7 +58,7 @@ public sealed class HttpsTests : IAsyncLifetime
     {
         await AddApplicationAsync();
         await StoreAsync(_ca.Issue(Hosts));
-        // Nobody can have read a CA that this very run publishes.
+        // Restarted applications cannot have the new CA yet, because this run is the first to publish it.
         Assert.Equal(HttpsChange.WaitsForClients, await ApplyAsync(restarted: true));
         Assert.Equal(HttpsChange.WaitsForClients, await ApplyAsync());
         Assert.Equal((_ca.Root, null), (Trusted.Https, State.Https));

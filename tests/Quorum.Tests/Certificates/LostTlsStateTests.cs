@@ -5,8 +5,8 @@ namespace Quorum.Tests.Certificates;
 
 public sealed class LostTlsStateTests
 {
-    /// <param name="slots">Each slot's generation of certificates and its label of trust.</param>
-    /// <param name="stored">The generations that SSM has.</param>
+    /// <param name="slots">Each slot's certificate generation and trust label, written as generation:label.</param>
+    /// <param name="stored">The certificate generations that are stored in SSM.</param>
     [Theory]
     [InlineData("1:1 1:1", "1", false, """{"trust":1,"certificates":1}""")]
     [InlineData("1:1 1:1", "1", true, """{"trust":2,"certificates":1,"step":"trust"}""")]

@@ -5,7 +5,7 @@ namespace Quorum.Tests.Declarations;
 
 public sealed class CronTests
 {
-    // A Thursday.
+    // This date is a Thursday.
     private static readonly DateTimeOffset Noon = new(2026, 1, 15, 12, 0, 0, TimeSpan.Zero);
 
     [Theory]

@@ -3,7 +3,10 @@ using Quorum.Declarations;
 
 namespace Quorum.Tests.Declarations;
 
-/// <summary>What Export takes, and what Plan lists as made by hand.</summary>
+/// <summary>
+/// Tests which definitions count as created by hand rather than by Elasticsearch or Kibana. Export writes only those definitions, and Plan
+/// lists them.
+/// </summary>
 public sealed class ElasticsOwnTests
 {
     private const string Idle = """{"policy":{"phases":{"hot":{"min_age":"0ms","actions":{}}}}}""";

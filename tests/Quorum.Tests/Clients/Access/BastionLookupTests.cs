@@ -102,7 +102,7 @@ public sealed class BastionLookupTests
         Assert.Empty(_said);
         var late = await Assert.ThrowsAsync<StageException>(() => _lookup.AwaitAsync(first: true, progress, default));
         Assert.Contains("quorum-test-bastion", late.WayOut);
-        Assert.Equal("waiting for its agent, at most 5 minutes", Assert.Single(_said));
+        Assert.Equal("waiting for its SSM agent, at most 5 minutes", Assert.Single(_said));
         _online.Add("i-bastion");
         await _lookup.AwaitAsync(first: true, progress, default);
     }

@@ -43,8 +43,8 @@ public sealed class DirectAccessTests
     }
 
     [Theory]
-    [InlineData("another CA", "is from a CA that ca-certificate lacks (CN=another CA)")]
-    [InlineData("another name", "is for other names")]
+    [InlineData("another CA", "is from a CA that is not in the ca-certificate parameter (CN=another CA)")]
+    [InlineData("another name", "does not match the host name")]
     [InlineData("expired", "the node's certificate expired on 20")]
     [InlineData("the system's CAs", "certificate chain")]
     public async Task Https_AnythingElse_IsRefusedWithItsReasonAndNothingIsSent(string what, string reason)

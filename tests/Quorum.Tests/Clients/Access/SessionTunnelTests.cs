@@ -9,7 +9,9 @@ using Quorum.Foundation;
 
 namespace Quorum.Tests.Clients.Access;
 
-/// <summary>Uses a fake plugin that records its arguments and environment and prints what the real one prints.</summary>
+/// <summary>
+/// Tests tunnels with a fake session-manager-plugin, which records its arguments and environment and imitates the real output.
+/// </summary>
 public sealed class SessionTunnelTests : IDisposable
 {
     private const string Token = "planted-token-0123456789",
@@ -40,7 +42,7 @@ public sealed class SessionTunnelTests : IDisposable
     public async Task Tunnel_PluginEndsBeforeThePortIsOpen_SaysWhyWithoutTheTokenAndTheSessionIsEnded()
     {
         var why = Assert.Single(await ChooseAsync(Plugin("echo \"cannot use $AWS_SSM_START_SESSION_RESPONSE\" >&2; exit 4")));
-        Assert.Contains("session-manager-plugin ended with 4 before its port was open: cannot use", why, StringComparison.Ordinal);
+        Assert.Contains("session-manager-plugin exited with code 4 before its port was open: cannot use", why, StringComparison.Ordinal);
         Assert.DoesNotContain("planted", why, StringComparison.Ordinal);
         Assert.Equal(["s-1"], _terminated);
     }
@@ -50,7 +52,10 @@ public sealed class SessionTunnelTests : IDisposable
     {
         var denied = new AmazonSimpleSystemsManagementException("not authorized") { ErrorCode = "AccessDeniedException" };
         Assert.Equal(
-            ["No tunnel, so requests go by RunCommand, which is slower: session-manager-plugin (1.2.764.0 or newer) is not installed"],
+            [
+                "No tunnel could be opened, so requests use SSM RunCommand, which is slower: "
+                    + "session-manager-plugin (1.2.764.0 or newer) is not installed",
+            ],
             await ChooseAsync(null));
         Assert.Contains("q-tunnel is missing", Assert.Single(await ChooseAsync(Plugin(""), new InvalidDocumentException("none"))));
         Assert.Contains("ssm:StartSession with q-tunnel is not allowed", Assert.Single(await ChooseAsync(Plugin(""), denied)));
@@ -71,7 +76,9 @@ public sealed class SessionTunnelTests : IDisposable
         Assert.Equal(isTooOld, failure.Message.Contains("1.2.764.0", StringComparison.Ordinal));
     }
 
-    /// <summary>A slot may not read the superuser's password, so commands must go on to the bastion.</summary>
+    /// <summary>
+    /// After a tunnel fails, SSM commands must still run on the bastion, because a slot has no permission to read the superuser's password.
+    /// </summary>
     [Fact]
     public async Task Tunnel_ThatDoesNotOpen_SaysNothingAboutTheBastion()
     {
@@ -83,7 +90,7 @@ public sealed class SessionTunnelTests : IDisposable
         Assert.Equal(BastionId, await lookup.FindAsync(default));
     }
 
-    /// <summary>The bastion's zone may be lost.</summary>
+    /// <summary>After a tunnel fails, the next attempt uses an instance in another zone, because the bastion's zone may be down.</summary>
     [Fact]
     public async Task Tunnel_AfterOneThatDidNotOpen_GoesThroughAnotherZone()
     {
@@ -133,7 +140,7 @@ public sealed class SessionTunnelTests : IDisposable
         return new(file, "eu-west-1", "http://127.0.0.1:1");
     }
 
-    /// <returns>What was said.</returns>
+    /// <returns>The messages that were printed.</returns>
     private async Task<List<string>> ChooseAsync(SessionPlugin? plugin, Exception? refusal = null)
     {
         var said = new List<string>();
@@ -144,7 +151,7 @@ public sealed class SessionTunnelTests : IDisposable
         return said;
     }
 
-    /// <summary>With a bastion in zone a, and a slot in zone b.</summary>
+    /// <summary>Creates the tunnels for a cluster with a bastion in zone a and a slot in zone b.</summary>
     private static SessionTunnels Tunnels(
         SessionPlugin? plugin, IAmazonSimpleSystemsManagement ssm, out BastionLookup lookup, TimeSpan opensWithin)
     {

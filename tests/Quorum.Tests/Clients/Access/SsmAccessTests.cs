@@ -95,7 +95,7 @@ public sealed class SsmAccessTests : IDisposable
         _bastion.OutputLimit = 20;
         using var node = new ScriptedNode(200, Answers.Root);
         var e = await Assert.ThrowsAsync<ElasticsearchException>(() => Client(node).RootAsync(default));
-        Assert.Contains("it was cut", e.InnerException!.Message);
+        Assert.Contains("the output was truncated", e.InnerException!.Message);
     }
 
     [Fact]
@@ -179,7 +179,7 @@ public sealed class SsmAccessTests : IDisposable
         File.Delete(Path.Combine(_folder, "_quorum_x_elastic-password"));
         using var node = new ScriptedNode(200, Answers.Root);
         var e = await Assert.ThrowsAsync<ElasticsearchException>(() => Client(node).CreateDocumentAsync("i", "1", "{}", default));
-        Assert.Contains("its role cannot read a parameter", e.Reason);
+        Assert.Contains("its role cannot read an SSM parameter", e.Reason);
         Assert.Empty(node.Requests);
     }
 

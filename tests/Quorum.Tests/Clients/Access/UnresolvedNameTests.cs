@@ -7,7 +7,7 @@ using Quorum.Tests.Smoke;
 
 namespace Quorum.Tests.Clients.Access;
 
-/// <summary>A slot's name that the resolver does not know. No test here asks a real resolver.</summary>
+/// <summary>Tests the errors for a slot whose DNS name does not resolve. These tests never query a real DNS resolver.</summary>
 public sealed class UnresolvedNameTests
 {
     private const string Said = "es-c1.q.internal does not resolve";
@@ -29,7 +29,7 @@ public sealed class UnresolvedNameTests
         Assert.Equal(ElasticsearchException.TypeUnreachable, failure.Type);
     }
 
-    /// <param name="why">As Python on Linux words it.</param>
+    /// <param name="why">The error message that Python reports on Linux.</param>
     [Theory]
     [InlineData("[Errno -2] Name or service not known", true)]
     [InlineData("[Errno -3] Temporary failure in name resolution", true)]

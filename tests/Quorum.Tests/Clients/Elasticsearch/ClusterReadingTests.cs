@@ -10,7 +10,7 @@ using Quorum.Tests.Smoke;
 
 namespace Quorum.Tests.Clients.Elasticsearch;
 
-/// <summary>From Elasticsearch's answers to a verdict: the roll and the smoke test judge a cluster as the server does.</summary>
+/// <summary>Checks that the roll and the smoke test draw the same conclusions from a cluster's state as Elasticsearch itself.</summary>
 public sealed class ClusterReadingTests : IDisposable
 {
     private const string Watermark = "cluster.routing.allocation.disk.watermark.", Nodes = "/_nodes/settings,process,jvm";
@@ -139,7 +139,7 @@ public sealed class ClusterReadingTests : IDisposable
 
     [Theory]
     [InlineData("n1", 1, "the elected master is not in the list of nodes")]
-    [InlineData("n0", 2, "they count 2 and 1 nodes")]
+    [InlineData("n0", 2, "disagree on the number of nodes: 2 and 1")]
     public async Task NodeList_OfAnotherViewThanTheRest_MakesNoObservation(string id, int total, string why)
     {
         var nodes = new Dictionary<string, object> { [id] = new { name = id == "n0" ? "es-a1" : "es-b1", version = "8.17.2" } };

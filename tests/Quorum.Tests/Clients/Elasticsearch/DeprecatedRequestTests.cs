@@ -2,7 +2,10 @@ using Quorum.Elasticsearch;
 
 namespace Quorum.Tests.Clients.Elasticsearch;
 
-/// <summary>Requests that 9.5.3 answered with a deprecation warning. The tests on real nodes watch for all others.</summary>
+/// <summary>
+/// Checks that the client avoids the requests that caused a deprecation warning on Elasticsearch 9.5.3. The tests on real nodes detect any
+/// other deprecated request.
+/// </summary>
 public sealed class DeprecatedRequestTests : IDisposable
 {
     private const string Plain = """{"books":{"settings":{"index.number_of_replicas":"1"}}}""";

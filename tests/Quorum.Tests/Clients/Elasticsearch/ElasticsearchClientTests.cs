@@ -246,7 +246,7 @@ public sealed class ElasticsearchClientTests : IDisposable
 
     // With no elected master a roll was silent for five minutes: each call waited until its time was up.
     [Theory]
-    [InlineData("{}", "there is no elected master: 1 of 1 nodes answer, and none knows one")]
+    [InlineData("{}", "there is no elected master: 1 of 1 nodes respond, and none of them reports a master")]
     [InlineData("{\"master_node\":\"idA\"}", null)]
     public async Task Away_WithoutAnElectedMaster_SaysSo(string view, string? why) =>
         Assert.Equal(why, await Client(200, view).WhyAwayAsync(default));

@@ -8,7 +8,10 @@ using Quorum.Tests.Rollout;
 
 namespace Quorum.Tests.Clients.Elasticsearch;
 
-/// <summary>The security index is away. An old node remembers the login, and a node that has started since cannot find the role.</summary>
+/// <summary>
+/// Tests reading the node list while the security index is unavailable. A long-running node has the login cached, but a recently started
+/// node cannot find the user's role.
+/// </summary>
 public sealed class PartialNodeListTests
 {
     private const string Reason = "action [cluster:monitor/nodes/info[n]] is unauthorized for user [quorum-smoke-a] "

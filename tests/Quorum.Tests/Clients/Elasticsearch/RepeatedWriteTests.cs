@@ -5,7 +5,7 @@ using Quorum.Roll.Proof;
 
 namespace Quorum.Tests.Clients.Elasticsearch;
 
-/// <summary>The first write takes effect and loses its answer, so Elasticsearch refuses the same write after it.</summary>
+/// <summary>Tests a write that takes effect but whose response is lost, so that Elasticsearch rejects the retry.</summary>
 public sealed class RepeatedWriteTests : HttpMessageHandler
 {
     private readonly List<string> _writes = [];

@@ -2,7 +2,7 @@ using Quorum.Elasticsearch;
 
 namespace Quorum.Tests.Clients.Elasticsearch;
 
-/// <summary>Version 8 logs a reroute as deprecated unless it asks for no cluster state.</summary>
+/// <summary>Elasticsearch 8 logs a deprecation warning for a reroute request unless the request sets <c>metric=none</c>.</summary>
 public sealed class RerouteTests : HttpMessageHandler
 {
     private readonly List<string> _queries = [];

@@ -77,7 +77,7 @@ public sealed class UpgradeObstaclesTests
     [InlineData("blocks.write verified_read_only frozen", "POST /old/_unfreeze")]
     [InlineData("verified_before_close frozen", "POST /old/_unfreeze")]
     [InlineData("blocks.write verified_read_only xpack.ccr.following_index", "POST /old/_ccr/unfollow")]
-    [InlineData("verified_before_close version.created=6082399", "reindex or delete each;")]
+    [InlineData("verified_before_close version.created=6082399", "reindex or delete each index;")]
     public async Task Read_IndexOfSevenBeforeNine_IsJudgedAsTheServerDoes(string has, string? wayOut)
     {
         var settings = new Dictionary<string, string> { ["index.version.created"] = "7172999" };

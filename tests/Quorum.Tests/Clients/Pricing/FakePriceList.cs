@@ -3,14 +3,14 @@ using System.Text.Json.Nodes;
 
 namespace Quorum.Tests.Clients.Pricing;
 
-/// <summary>Answers GetProducts with its offers, two on a page, whatever the filters are.</summary>
+/// <summary>A fake AWS Price List API. GetProducts returns the given offers, two per page, and ignores the filters.</summary>
 internal sealed class FakePriceList(params string[] offers) : HttpMessageHandler
 {
     private const int PageSize = 2;
 
     public List<(HttpRequestMessage Request, JsonNode Body)> Asked { get; } = [];
 
-    /// <summary>Takes the place of the offers.</summary>
+    /// <summary>If set, this function produces the response, and the offers are ignored.</summary>
     public Func<CancellationToken, Task<HttpResponseMessage>>? Instead { get; init; }
 
     public static FakePriceList Answering(HttpStatusCode status, string text) =>

@@ -13,7 +13,7 @@ namespace Quorum.Tests.Clients.Pricing;
 
 public sealed class PricesTests : IDisposable
 {
-    private const string Region = "eu-west-2", TheTable = "Quorum's table for us-east-1 of 2026-07-20, not for eu-west-2";
+    private const string Region = "eu-west-2", TheTable = "Quorum's built-in table for us-east-1 as of 2026-07-20, not for eu-west-2";
 
     private static readonly string Gp3 = Offer("EUW2-EBS:VolumeUsage.gp3", "GB-Mo", ("0", "0.0928000000"));
 
@@ -41,7 +41,7 @@ public sealed class PricesTests : IDisposable
             Assert.StartsWith($"{model.Metadata("endpointPrefix")}.", asked.Request.RequestUri!.Host);
         });
         Assert.Equal(PriceList.Service, model.Metadata("signingName"));
-        // All but the hosted zone and the dashboard.
+        // Every product is filtered by region, except for the hosted zone and the dashboard, which are global.
         Assert.Equal(22, list.Asked.Count(asked => asked.Body.ToJsonString().Contains($"\"Field\":\"regionCode\",\"Value\":\"{Region}\"")));
     }
 
@@ -72,7 +72,7 @@ public sealed class PricesTests : IDisposable
         var prices = await AskAsync(list, products);
 
         Assert.Equal([14.6m, 0.05m, 0.31m, 1.5m, 0.6m, 146m], products.Select(prices.Of));
-        Assert.Equal((Region, "AWS's Price List of 2026-09-01"), (prices.Region, prices.Source));
+        Assert.Equal((Region, "AWS's Price List as of 2026-09-01"), (prices.Region, prices.Source));
     }
 
     [Theory]
@@ -117,8 +117,8 @@ public sealed class PricesTests : IDisposable
     [Theory]
     [InlineData(400, """{ "__type": "a#AccessDeniedException", "Message": "not allowed" }""", "AccessDeniedException: not allowed")]
     [InlineData(400, """{ "__type": "ThrottlingException", "message": "Rate exceeded" }""", "ThrottlingException: Rate exceeded")]
-    [InlineData(502, "<html>", "the answer is not a price list")]
-    [InlineData(200, """{ "PriceList": ["[]"] }""", "the answer is not a price list")]
+    [InlineData(502, "<html>", "the response is not a price list")]
+    [InlineData(200, """{ "PriceList": ["[]"] }""", "the response is not a price list")]
     public async Task List_ThatFails_GivesWayToTheTableAndSaysWhy(int status, string answer, string why)
     {
         var prices = await AskAsync(Answering((HttpStatusCode)status, answer), Product.VolumeGiB);
@@ -132,7 +132,7 @@ public sealed class PricesTests : IDisposable
     {
         var prices = await AskAsync(new() { Instead = _ => throw new TaskCanceledException() }, Product.VolumeGiB);
 
-        Assert.Equal($"{TheTable} (pricing:GetProducts: no answer in time)", prices.Source);
+        Assert.Equal($"{TheTable} (pricing:GetProducts: the request timed out)", prices.Source);
     }
 
     [Fact]
@@ -148,9 +148,9 @@ public sealed class PricesTests : IDisposable
         var renewed = await AskAsync(new(Gp3.Replace("0.0928", "0.1", StringComparison.Ordinal)), Product.VolumeGiB);
 
         Assert.Empty(unasked.Asked);
-        Assert.Equal((0.0928m, "AWS's Price List of 2026-09-01"), (cached.Of(Product.VolumeGiB), cached.Source));
+        Assert.Equal((0.0928m, "AWS's Price List as of 2026-09-01"), (cached.Of(Product.VolumeGiB), cached.Source));
         Assert.Equal($"{TheTable} (no account)", more.Source);
-        Assert.Equal((0.1m, "AWS's Price List of 2026-09-08"), (renewed.Of(Product.VolumeGiB), renewed.Source));
+        Assert.Equal((0.1m, "AWS's Price List as of 2026-09-08"), (renewed.Of(Product.VolumeGiB), renewed.Source));
     }
 
     [Fact]
@@ -174,7 +174,8 @@ public sealed class PricesTests : IDisposable
     [Fact]
     public void Table_HasEveryInstanceTypeThatIsAccepted_AndNoOther()
     {
-        var accepted = InstanceTypes.Instead("")["a type of ".Length..].Split(", e.g.")[0].Split([", ", " or "], StringSplitOptions.None);
+        var accepted = InstanceTypes.Instead("")["a type from the families ".Length..]
+            .Split(", e.g.")[0].Split([", ", " or "], StringSplitOptions.None);
 
         Assert.All(accepted, family => Assert.True(Prices.Table.Of(Product.Instance($"{family}.xlarge")) > 0, family));
         Assert.Null(Prices.Table.Of(Product.Instance("x2idn.large")));
