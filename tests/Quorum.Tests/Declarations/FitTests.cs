@@ -6,7 +6,9 @@ using Quorum.Tests.Images;
 
 namespace Quorum.Tests.Declarations;
 
-/// <summary>What the plan for a new cluster says of definitions that Elasticsearch would accept.</summary>
+/// <summary>
+/// Tests what the plan for a new cluster reports about definitions that Elasticsearch accepts, but that may not fit the planned nodes.
+/// </summary>
 public sealed class FitTests : IDisposable
 {
     private const string Watermark = "cluster.routing.allocation.disk.watermark";
@@ -30,7 +32,7 @@ public sealed class FitTests : IDisposable
     [Theory]
     [InlineData("watermarks-in-bytes", "refused: cluster/settings.json line .*250gb is reached on a volume of 100 GiB")]
     [InlineData("template-no-node", "refused: .*hot.json line 1: no planned node .*require.data=hot")]
-    [InlineData("ilm-harm", "warning: .*cheap.json line 1: the phase warm takes the replicas away")]
+    [InlineData("ilm-harm", "warning: .*cheap.json line 1: the phase warm removes all replicas")]
     [InlineData("ilm-harm", "warning: .*by-attribute.json line 1: in the phase warm, no planned node .*data=warm")]
     [InlineData("ilm-harm", "warning: .*app.json line 1: .*neither a data stream nor index.lifecycle.rollover_alias")]
     [InlineData("slm-in-use", @"\A\z")]
@@ -45,13 +47,13 @@ public sealed class FitTests : IDisposable
     }
 
     [Theory]
-    [InlineData("flood_stage", "95GB", "refused: .*when it is 5% full, and then its indices become read-only")]
-    [InlineData("low", "5%", "refused: .*a percentage is the part in use")]
+    [InlineData("flood_stage", "95GB", "refused: .*when it is 5% full, and then the node's indices become read-only")]
+    [InlineData("low", "5%", "refused: .*a percentage means the used space")]
     [InlineData("low", "0.3", "warning: .*when it is 30% full")]
     [InlineData("low", "80%", @"\A\z")]
     public void Watermark_InEitherFile_IsHeldAgainstTheVolume(string level, string value, string said)
     {
-        // Elasticsearch wants all three as sizes, or none.
+        // Elasticsearch requires that either all three watermarks are sizes, or none of them.
         var others = value.EndsWith("GB", StringComparison.Ordinal) ? ["low", "high"] : Array.Empty<string>();
         var lines = string.Concat(others.Append(level).Select(each => $"{Watermark}.{each}: \"{value}\"\n"));
         var inCluster = Plan(("settings.yml", lines));
@@ -72,7 +74,7 @@ public sealed class FitTests : IDisposable
     }
 
     [Theory]
-    [InlineData("routing.allocation.require.box: big", "refused: .*no planned node of its tier matches")]
+    [InlineData("routing.allocation.require.box: big", "refused: .*no planned node in the index's tier matches")]
     [InlineData("routing.allocation: {require.box: big, include._tier_preference: data_warm}", @"\A\z")]
     [InlineData("routing.allocation.include._tier_preference: data_cold", "refused: .*is in the tier data_cold")]
     [InlineData("routing.allocation.include._tier_preference: 'data_cold,data_warm'", @"\A\z")]
@@ -80,10 +82,10 @@ public sealed class FitTests : IDisposable
     [InlineData("routing.allocation.exclude._name: 'es-*'", "refused: .*exclude._name=es-")]
     [InlineData("routing.allocation.require._ip: '10.*'", @"\A\z")]
     [InlineData("routing.allocation.require._name: es-hot-a1", "warning: .*only 1 of a shard's 2 copies")]
-    [InlineData("number_of_replicas: 3", "warning: .*only 3 of a shard's 4 copies fit on the 3 nodes")]
+    [InlineData("number_of_replicas: 3", "warning: .*only 3 of a shard's 4 copies can be allocated, .* limited to 3 nodes")]
     [InlineData("auto_expand_replicas: 0-all, number_of_replicas: 9", @"\A\z")]
-    [InlineData("number_of_shards: 4, routing.allocation.total_shards_per_node: 1", "refused: .*3 of its 4 primary")]
-    [InlineData("number_of_shards: 2, routing.allocation.total_shards_per_node: 1", "warning: .*raise it to 2")]
+    [InlineData("number_of_shards: 4, routing.allocation.total_shards_per_node: 1", "refused: .*3 of an index's 4 primary")]
+    [InlineData("number_of_shards: 2, routing.allocation.total_shards_per_node: 1", "warning: .*raise the limit to 2")]
     public void Placement_InATemplateOrAComponent_IsJudgedAlike(string settings, string said)
     {
         _team.Settings = _team.Settings with { NodeGroups = Tiers };
@@ -126,7 +128,7 @@ public sealed class FitTests : IDisposable
     [Theory]
     [InlineData("cluster.routing.allocation.total_shards_per_node: 1", "refused: .*room for 6 shard copies")]
     [InlineData("cluster.max_shards_per_node: 1", "refused: .*room for 6 shard copies")]
-    [InlineData("cluster.routing.allocation.total_shards_per_node: 2", "refused: .*a.yml.*12 of its 20 primary")]
+    [InlineData("cluster.routing.allocation.total_shards_per_node: 2", "refused: .*a.yml.*12 of an index's 20 primary")]
     [InlineData("cluster.routing.allocation.total_shards_per_node: 400", @"\A\z")]
     public void ShardLimit_OfTheCluster_IsHeldAgainstTheNodes(string setting, string said) => Assert.Matches(said, Plan(
         ("settings.yml", setting), (Template, "index_patterns: a-*\ntemplate: {settings: {number_of_shards: 20}}")));
@@ -135,9 +137,9 @@ public sealed class FitTests : IDisposable
     [InlineData("warm: {actions: {allocate: {require: {box: big}}}}", @"\A\z")]
     [InlineData("warm: {actions: {allocate: {require: {box: big}}, migrate: {enabled: false}}}", "phase warm, no planned")]
     [InlineData("cold: {actions: {allocate: {exclude: {box: big}}}}", "in the phase cold, no planned node")]
-    [InlineData("cold: {actions: {allocate: {number_of_replicas: '0'}}}", "the phase cold takes the replicas away")]
+    [InlineData("cold: {actions: {allocate: {number_of_replicas: '0'}}}", "the phase cold removes all replicas")]
     [InlineData("warm: {actions: {allocate: {number_of_replicas: 5}}}", "only 3 of a shard's 6 copies")]
-    [InlineData("warm: {actions: {allocate: {total_shards_per_node: 1}}}", "phase warm, .*3 of its 4 primary")]
+    [InlineData("warm: {actions: {allocate: {total_shards_per_node: 1}}}", "phase warm, .*3 of an index's 4 primary")]
     [InlineData("warm: {actions: {shrink: {number_of_shards: 3}}}", "cannot shrink the 4 shards")]
     [InlineData("warm: {actions: {shrink: {number_of_shards: 1}, allocate: {total_shards_per_node: 1}}}", @"\A\z")]
     [InlineData("delete: {actions: {wait_for_snapshot: {policy: gone}, delete: {}}}", "refused: .*policy gone, which")]
@@ -155,7 +157,7 @@ public sealed class FitTests : IDisposable
     [InlineData(true, "template: {settings: {lifecycle.rollover_alias: a}}", @"\A\z")]
     [InlineData(true, "priority: 5", "neither a data stream nor")]
     [InlineData(true, "template: {settings: {lifecycle.rollover_alias: a}, aliases: {a: {}}}", "refuses to roll over")]
-    [InlineData(false, "data_stream: {}", "has no rollover, so it can never delete")]
+    [InlineData(false, "data_stream: {}", "has no rollover, so .* a single index, which can never be deleted")]
     [InlineData(false, "priority: 5", @"\A\z")]
     public void Rollover_OfAPolicyThatAComponentNames_IsHeldAgainstTheTemplate(bool rolls, string rest, string said)
     {
@@ -193,7 +195,7 @@ public sealed class FitTests : IDisposable
 
     [Theory]
     [InlineData("component-templates/metrics@settings.yml", "template: {}", "metrics@custom.json")]
-    [InlineData("ingest/logs@default-pipeline.yml", "processors: []", "name it logs@custom")]
+    [InlineData("ingest/logs@default-pipeline.yml", "processors: []", "name your pipeline logs@custom")]
     public void BuiltInName_OnANewCluster_IsRefusedWithWhatHelps(string file, string text, string remedy) =>
         Assert.Matches($"refused: .*is built in → .*{remedy}", Plan((file, text)));
 

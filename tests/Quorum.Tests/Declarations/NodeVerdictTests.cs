@@ -9,7 +9,8 @@ using Quorum.Tests.Images;
 namespace Quorum.Tests.Declarations;
 
 /// <summary>
-/// Plan's verdict without a cluster. Each row was tried on real nodes; the trial verdicts generates more.
+/// Tests which definitions Plan accepts or refuses without a cluster. Each case was checked against real nodes. The end-to-end test
+/// "verdicts" generates more cases.
 /// </summary>
 public sealed class NodeVerdictTests
 {
@@ -20,30 +21,30 @@ public sealed class NodeVerdictTests
     [Theory]
     [InlineData(Ilm, "policy: {phases: {warm: {actions: {shrink: {}}}}}", "shrink needs either")]
     [InlineData(Ilm, "policy: {phases: {hot: {actions: {rollover: {min_docs: 1}}}}}", "has no upper limit")]
-    [InlineData(Ilm, "policy: {phases: {warm: {actions: {forcemerge: {max_num_segments: 0}}}}}", "0 is no whole")]
-    [InlineData(Ilm, "policy: {phases: {delete: {min_age: 1M, actions: {}}}}", "1M is no time span")]
+    [InlineData(Ilm, "policy: {phases: {warm: {actions: {forcemerge: {max_num_segments: 0}}}}}", "0 is not a whole")]
+    [InlineData(Ilm, "policy: {phases: {delete: {min_age: 1M, actions: {}}}}", "1M is not a time span")]
     [InlineData(Ilm, "policy: {phases: {frozen: {actions: {}}}}", "has no searchable_snapshot")]
     [InlineData(Slm, "{name: '<Noon-{now/d}>', schedule: 1d, repository: quorum}", "upper-case")]
-    [InlineData(Slm, "{name: '<noon-{now/x}>', schedule: 1d, repository: quorum}", "cannot read")]
+    [InlineData(Slm, "{name: '<noon-{now/x}>', schedule: 1d, repository: quorum}", "cannot parse")]
     [InlineData(Slm, Noon + "0 0 1 ? * FOO", "the weekday FOO")]
     [InlineData(Slm, Noon + "0 0/5 * * * ?", "less than 15m apart")]
     [InlineData(Role, "indices: [{names: [a, -b], privileges: [read]}]", "-b excludes nothing")]
     [InlineData(Role, "indices: [{names: ['a,b'], privileges: [read]}]", "has a comma")]
-    [InlineData(Role, "indices: [{names: a, privileges: [create_view]}]", "no index privilege of Elasticsearch 8")]
+    [InlineData(Role, "indices: [{names: a, privileges: [create_view]}]", "not a known index privilege in Elasticsearch 8")]
     [InlineData(Role, "indices: [{names: a, privileges: [read], field_security: {grant: []}}]", "Basic licence")]
-    [InlineData(Role, "cluster: ['indices:data/read/search']", "no cluster privilege")]
+    [InlineData(Role, "cluster: ['indices:data/read/search']", "not a known cluster privilege")]
     [InlineData(Role, "metadata: {_own: 1}", "reserved")]
     [InlineData("users.yml", "beat: {append: ['logs-*,-logs-audit']}", "-logs-audit excludes nothing")]
-    [InlineData("users.yml", "eve: {read: ['/a']}", "no regular expression")]
+    [InlineData("users.yml", "eve: {read: ['/a']}", "not a valid regular expression")]
     [InlineData(Settings, "indices.queries.cache.size: 5%", "elasticsearch.yml")]
     [InlineData(Settings, "xpack.security.authc.token.enabled: true", "elasticsearch.yml")]
     [InlineData(Settings, "logger.level: debug", "elasticsearch.yml")]
-    [InlineData(Settings, "xpack.security.nothing_like_it: 1", "is no setting")]
+    [InlineData(Settings, "xpack.security.nothing_like_it: 1", "is not a dynamic setting")]
     [InlineData(Settings, "slm.retention_schedules: 0 0 1 * * ?", "did you mean slm.retention_schedule?")]
     [InlineData(Settings, "slm.retention_schedule: 1d", "write a schedule")]
     [InlineData(Settings, "search.max_buckets: many", "write a whole number from 0")]
     [InlineData(Settings, "indices.lifecycle.poll_interval: 10ms", "from 1000ms")]
-    [InlineData(Settings, "search.nothing_like_it: 1", "is no setting")]
+    [InlineData(Settings, "search.nothing_like_it: 1", "is not a setting")]
     [InlineData(Settings, Marks + ".low: 93%", "low 93%, high 90%")]
     [InlineData(Settings, Marks + ".low: 10gb", "all three as sizes")]
     public void File_ThatANodeRefusesOrMisreads_IsRefused(string path, string text, string problem) =>
@@ -63,8 +64,8 @@ public sealed class NodeVerdictTests
     [Theory]
     [InlineData("9.6.0", Settings, "brand.new.setting: 1", "is not in Quorum's list")]
     [InlineData("8.19.22", Settings, "search.brand_new: 1", "is not in Quorum's list")]
-    [InlineData("9.6.0", Role, "cluster: [manage_brand_new]", "no cluster privilege of Elasticsearch 9.5.3")]
-    [InlineData("9.6.0", Ilm, "policy: {phases: {warm: {actions: {brand_new: {}}}}}", "does not know brand_new")]
+    [InlineData("9.6.0", Role, "cluster: [manage_brand_new]", "not a known cluster privilege in Elasticsearch 9.5.3")]
+    [InlineData("9.6.0", Ilm, "policy: {phases: {warm: {actions: {brand_new: {}}}}}", "does not know the field brand_new")]
     public void Name_OnAVersionNewerThanItsList_PassesWithAWarning(
         string version, string path, string text, string warning) =>
         Assert.Contains(warning, Assert.Single(Plan(version, path, text).Warnings));

@@ -6,7 +6,7 @@ using Quorum.Tests.Images;
 
 namespace Quorum.Tests.Declarations;
 
-/// <summary>Synonyms and search templates as teams keep them, and names that only look like a profile's.</summary>
+/// <summary>Tests plain-text files for synonyms and search templates, and file name suffixes that resemble a profile name.</summary>
 public sealed class PlainFileTests : IDisposable
 {
     private static readonly string Cases = Path.Combine(Repository.Root, "tests", "cases", "plan-cases");
@@ -46,7 +46,7 @@ public sealed class PlainFileTests : IDisposable
     [Theory]
     [InlineData("synonyms/a.txt", "\uFEFF# a\r\n\r\na => b => c", "a.txt line 3: the rule has a blank term")]
     [InlineData("synonyms/a.txt", " \n", "a.txt line 1: ")]
-    [InlineData("ilm/a.txt", "a, b", "put a synonym set into synonyms/")]
+    [InlineData("ilm/a.txt", "a, b", "if it is a synonym set, move it to synonyms/")]
     [InlineData("scripts/a.mustache", "{{#a}}{{/a}}\n\n{{#a}}", "a.mustache line 3: {{#a}} is never closed")]
     [InlineData("scripts/a.mustache", "{{#a}}\n{{/b}}", "line 2: {{/b}} does not close {{#a}}")]
     [InlineData("scripts/a.mustache", "\n{{words}\n{{#a}}{{/a}}", "line 2: the tag {{words is never closed")]
@@ -73,7 +73,9 @@ public sealed class PlainFileTests : IDisposable
     [InlineData("""{{=( )=}} {"a":"(b)", "c":"{{#d"}""")]
     public void Template_ThatCompiles_HasNoFault(string template) => Assert.Null(MustacheSyntax.Check(template));
 
-    /// <summary>Sections that nest well pass. Without any one of their tags they fail, at a tag that the text has.</summary>
+    /// <summary>
+    /// Correctly nested Mustache sections pass the check. If any section tag is removed, the check fails and points to a tag in the text.
+    /// </summary>
     [Fact]
     public void Templates_Generated_FailExactlyWhenASectionsTagIsMissing()
     {
@@ -117,7 +119,7 @@ public sealed class PlainFileTests : IDisposable
     }
 
     [Theory]
-    [InlineData("keep.production", "applied to all, under the name keep.production → did you mean prod?")]
+    [InlineData("keep.production", "applies to all profiles, under the name keep.production → did you mean prod?")]
     [InlineData("keep.stage", "did you mean staging?")]
     [InlineData("keep.dev", "the profiles are local, prod, staging")]
     [InlineData("keep.products", null)]

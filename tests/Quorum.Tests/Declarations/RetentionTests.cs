@@ -3,7 +3,10 @@ using Quorum.Declarations;
 
 namespace Quorum.Tests.Declarations;
 
-/// <summary>Each row has a definition with a # for the part that changes: first as it keeps more, then less.</summary>
+/// <summary>
+/// Tests that a shorter retention is detected. Each case has a definition with a # placeholder, a value for the placeholder that keeps more
+/// data, and a value that keeps less.
+/// </summary>
 public sealed class RetentionTests
 {
     private const string Phases = """{"policy":{"phases":{#}}}""";

@@ -48,7 +48,7 @@ public sealed class SourceFileTests
         if (path == SettingsFile.Path) Assert.Empty(SettingsFile.Read(new(path, text), _findings));
         else Assert.Null(Read(path, text));
 
-        // Read to its end, it would be refused for the brackets that it never closes.
+        // The parser must stop at the nesting limit. If it read the entire file, it would report the unclosed brackets instead.
         Assert.Contains("nested more than 48 levels deep", Refusal());
     }
 
@@ -122,7 +122,7 @@ public sealed class SourceFileTests
 
     [Fact]
     public void Answer_WithSeveralDefinitions_IsRefusedAsOne() => Assert.Contains(
-        "the answer of a GET with 2 definitions",
+        "a GET response with 2 definitions",
         Assert.Throws<StageException>(() => ClusterFolderTests.Read(("roles/a.yml", "a: {cluster: []}\nb: {cluster: []}"))).Message);
 
     private JsonObject? Read(string path, string text) => new SourceFile(new(path, text), _findings).Read();

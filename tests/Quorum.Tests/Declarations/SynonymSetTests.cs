@@ -6,14 +6,17 @@ using Quorum.Foundation;
 
 namespace Quorum.Tests.Declarations;
 
-/// <summary>The node of these tests stores every set, and has a shard that cannot load the word "broken".</summary>
+/// <summary>
+/// Tests synonym sets against a fake node. The node stores every set, but one of its shards fails to load a set that contains the word
+/// "broken".
+/// </summary>
 public sealed class SynonymSetTests : HttpMessageHandler
 {
     private static readonly Id Words = new(Kind.Synonyms, "words");
 
     private string _stored = "";
 
-    /// <summary>These are the verdicts of a node of 8.19.21.</summary>
+    /// <summary>The expected results come from a real Elasticsearch 8.19.21 node.</summary>
     [Theory]
     [InlineData(true, "a|a,b|a=>|=>b|a,,b|a,|,|a=>b,,c")]
     [InlineData(false, "| |a, |a, =>b|a=>b=>c")]

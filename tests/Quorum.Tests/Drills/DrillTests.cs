@@ -55,7 +55,7 @@ public sealed class DrillTests
     [Fact]
     public void Survival_TwoOfThreeVotersInTheSet_SaysThatThereWouldBeNoMajority() =>
         Assert.Contains(Problems(SlotSet.Of(0, 2), c => c with { Shards = [] }), problem =>
-            problem.Contains("1 of 3 voters", StringComparison.Ordinal));
+            problem.Contains("1 of 3 voting nodes", StringComparison.Ordinal));
 
     [Fact]
     public void Survival_YellowAndANodeAway_SaysBoth()

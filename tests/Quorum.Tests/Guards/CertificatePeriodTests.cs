@@ -7,7 +7,7 @@ using Quorum.Tests.Smoke;
 
 namespace Quorum.Tests.Guards;
 
-/// <summary>The dates in these tests all differ, so comparing the wrong one fails.</summary>
+/// <summary>All dates in these tests differ, so a test fails if the code compares the wrong date.</summary>
 public sealed class CertificatePeriodTests
 {
     private static readonly CertificateLives Lives =

@@ -6,7 +6,7 @@ using Quorum.Tests.Rollout;
 
 namespace Quorum.Tests.Guards;
 
-/// <summary>Each test has a case that a rule lets through, and the nearest ones that it must not.</summary>
+/// <summary>Each test has a case that a safety rule allows, and very similar cases that the rule must block.</summary>
 public sealed class RollBoundaryTests
 {
     private static readonly Goal Goal = Make.Goal(3, 2);

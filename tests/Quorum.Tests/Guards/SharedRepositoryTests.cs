@@ -2,7 +2,9 @@ using Quorum.Registry;
 
 namespace Quorum.Tests.Guards;
 
-/// <summary>Destroy prints the deletion of a repository only when its tags show that nobody else uses it.</summary>
+/// <summary>
+/// Destroy prints the command to delete an ECR repository only if the image tags show that nobody else uses the repository.
+/// </summary>
 public sealed class SharedRepositoryTests
 {
     private const string Own = "keep-quorum-1_for_books";

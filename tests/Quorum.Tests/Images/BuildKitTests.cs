@@ -3,7 +3,7 @@ using Quorum.Images;
 
 namespace Quorum.Tests.Images;
 
-/// <summary>An amd64 engine, and a docker command that prints what buildx 0.13 prints.</summary>
+/// <summary>Tests image builds with a fake amd64 Docker engine and a fake docker command that imitates the output of buildx 0.13.</summary>
 public sealed class BuildKitTests : IDisposable
 {
     private const string Containerd = """["driver-type","io.containerd.snapshotter.v1"]""", Classic = """["Backing Filesystem","extfs"]""";
@@ -20,7 +20,7 @@ public sealed class BuildKitTests : IDisposable
 
     private void Install(string build = Builds, string version = "true", string inspect = "true")
     {
-        Assert.SkipWhen(OperatingSystem.IsWindows(), "the docker command is played by a shell script");
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "the fake docker command is a shell script");
         var script = $"""
             #!/bin/sh
             cd "$(dirname "$0")"

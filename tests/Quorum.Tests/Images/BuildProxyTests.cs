@@ -46,7 +46,7 @@ public sealed class BuildProxyTests : IDisposable
 
     private static string Url(string host) => host.Length == 0 ? "" : $"http://{host}:3128";
 
-    /// <returns>The head of the request for the build.</returns>
+    /// <returns>The request line and headers of the build request.</returns>
     private async Task<string> BuildAsync(string ofProcess, string ofEngine)
     {
         var facts = $$"""{"Architecture":"amd64","Arch":"amd64","HttpsProxy":"{{ofEngine}}"}""";

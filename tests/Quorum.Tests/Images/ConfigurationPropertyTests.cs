@@ -101,7 +101,7 @@ public sealed class ConfigurationPropertyTests : IDisposable
         return true;
     }
 
-    // Sample's seed fixes only its first case.
+    // CsCheck's Sample applies its seed only to the first case. This loop makes every case reproducible.
     internal static void ForSeeds<T>(int count, Gen<T> cases, Action<T> check)
     {
         var random = new PCG(1, 2026);

@@ -46,7 +46,7 @@ public sealed class DockerLoginTests : IDisposable
             errors.Add(error?.GetBaseException().Message);
         }
 
-        Assert.Equal([null, "DOCKER_AUTH_CONFIG is not a configuration of Docker."], errors.Order());
+        Assert.Equal([null, "DOCKER_AUTH_CONFIG is not a valid Docker configuration."], errors.Order());
     }
 
     [Fact]

@@ -28,7 +28,7 @@ public sealed class DockerfileLintTests
     [InlineData("FROM a:1\nRUN \\\n # comment\n\n  echo ${TARGETARCH}", 2, "TARGETARCH")]
     [InlineData("FROM a:1\nHEALTHCHECK --start-interval=1s CMD true", 2, "start-interval")]
     [InlineData("FROM a:1\nCOPPY run.sh /", 2, "COPPY is an unknown")]
-    [InlineData("FROM a:1\nWORKDIR", 2, "without arguments")]
+    [InlineData("FROM a:1\nWORKDIR", 2, "has no arguments")]
     [InlineData("RUN true\nFROM a:1", 1, "FROM is missing")]
     [InlineData("ARG A", 1, "FROM is missing")]
     [InlineData("FROM a:latest", 1, "moving tag")]

@@ -91,7 +91,7 @@ public sealed class ImageBuilderTests
         ["gone before an answer"] = (null, "broke off before its first step"),
         ["cut in the middle of a message"] = (new(200, Step1 + "\r\n{\"stream\":\"Step 2/", ReadBody: true, Cut: true), "1/2"),
         ["cut between messages"] = (new(200, Step1 + "\r\n", ReadBody: true, Cut: true), "1/2"),
-        ["no image"] = (FakeEngine.Build(Step1), "without an image"),
+        ["no image"] = (FakeEngine.Build(Step1), "neither an image nor an error"),
         ["nonsense"] = (FakeEngine.Build(Step1, "<html>", Id), "engine"),
         ["another builder's message"] = (FakeEngine.Build(Step1, """{"aux":"base64"}""", Id), "engine"),
     };

@@ -1,6 +1,6 @@
 namespace Quorum.Tests.Images;
 
-/// <summary>Folders as people write them, from <c>tests/cases/image-files</c>.</summary>
+/// <summary>Tests the realistic image folders in <c>tests/cases/image-files</c>.</summary>
 public sealed class ImageCaseTests : IDisposable
 {
     private static readonly string Cases = Path.Combine(Repository.Root, "tests", "cases", "image-files");
@@ -33,8 +33,8 @@ public sealed class ImageCaseTests : IDisposable
 
         Assert.Collection(
             refusal.Split(Environment.NewLine),
-            line => Assert.Matches("^images.*keystore only → .*keystore/s3.client.other.access_key: .*Docs keystore", line),
-            line => Assert.Matches("^images.*keystore only → .*keystore/s3.client.other.secret_key", line),
+            line => Assert.Matches("^images.*only from its keystore → .*keystore/s3.client.other.access_key: .*Docs keystore", line),
+            line => Assert.Matches("^images.*only from its keystore → .*keystore/s3.client.other.secret_key", line),
             line => Assert.Matches("^warning: .*in clear.* → .*keystore/xpack.*.ldap.staff.secure_bind_password", line));
         Assert.DoesNotMatch("(?i)not-?a-?real", refusal);
     }
@@ -59,10 +59,10 @@ public sealed class ImageCaseTests : IDisposable
 
     [Fact]
     public void TwoPluginLists_ThatDiffer_AreRefused() => Assert.Contains(
-        "elasticsearch-plugins.yml: at its start a node removes what this file does not list: analysis-icu",
+        "elasticsearch-plugins.yml: at startup, a node removes the plugins that this file does not list: analysis-icu",
         Take("two-plugin-lists").Refusal());
 
-    /// <summary>Copies a case over the folder. A file NAME.lines holds lines to add to NAME.</summary>
+    /// <summary>Copies a test case's files into the image folder. A file NAME.lines contains lines to add to the file NAME.</summary>
     private TeamFolder Take(string name)
     {
         var folder = Path.Combine(Cases, name);

@@ -2,7 +2,9 @@ using static Quorum.Tests.Images.TeamFolder;
 
 namespace Quorum.Tests.Images;
 
-/// <summary>What ends up in the image is checked, whatever its name in the folder.</summary>
+/// <summary>
+/// Tests that files are checked according to their destination in the image, regardless of their name in the source folder.
+/// </summary>
 public sealed class ImageContentTests : IDisposable
 {
     private const string Config = "/usr/share/elasticsearch/config", Script = "/usr/local/bin/quorum-entrypoint.sh";
@@ -29,7 +31,7 @@ public sealed class ImageContentTests : IDisposable
         _folder.Write("prod.yml", "node:\n  attr.a: b\n").Steps("COPY prod.yml config/elasticsearch.yml");
 
         Assert.Equal("node.attr.a: b\n", _folder.Sent("prod.yml"));
-        Assert.Contains($"{Yml}: the Dockerfile puts prod.yml in its place", Assert.Single(_folder.Read().Warnings));
+        Assert.Contains($"{Yml}: the Dockerfile replaces this file with prod.yml", Assert.Single(_folder.Read().Warnings));
     }
 
     [Fact]
@@ -38,7 +40,7 @@ public sealed class ImageContentTests : IDisposable
 
     [Theory]
     [InlineData("heap", "-Xms99g\n-Xmx99g", "COPY heap config/jvm.options.d/heap.options", "does not fit")]
-    [InlineData("store", "bytes", "COPY store config/elasticsearch.keystore", "replaces that keystore")]
+    [InlineData("store", "bytes", "COPY store config/elasticsearch.keystore", "replaces its keystore")]
     [InlineData("a.md", "", "ENV A=\"b c\" discovery.type=single-node", "ENV discovery.type would keep a node from joining")]
     [InlineData("a.md", "", "ENV ES_SETTING_CLUSTER_INITIAL__MASTER__NODES a", "second cluster")]
     public void Harm_ByAnotherWay_IsRefused(string file, string text, string steps, string says) =>
@@ -48,7 +50,7 @@ public sealed class ImageContentTests : IDisposable
     [InlineData("RUN echo 'a: b' >> config/elasticsearch.yml")]
     [InlineData("COPY --from=ours:1 /a.yml config/elasticsearch.yml")]
     public void Settings_ThatAStepMakes_AreNamedAsNotChecked(string step) =>
-        Assert.Contains("is not checked", Assert.Single(_folder.Steps(step).Read().Warnings));
+        Assert.Contains("cannot check this step's changes", Assert.Single(_folder.Steps(step).Read().Warnings));
 
     [Theory]
     [InlineData("../../../shared/analysis")]
@@ -61,7 +63,7 @@ public sealed class ImageContentTests : IDisposable
         _folder.Write("../../shared/analysis/synonyms.txt", "a, b").Write("beside/synonyms.txt", "a, b");
 
         Assert.Matches(
-            $"^{Prefix}config/analysis: the link to .* leads to no file",
+            $"^{Prefix}config/analysis: the link to .* does not point to a file",
             _folder.Link("config/analysis", target.Replace("ROOT", _folder.Settings.Root)).Refusal());
     }
 
@@ -71,7 +73,7 @@ public sealed class ImageContentTests : IDisposable
         _folder.Write("prod/elasticsearch.yml", Harmful).Link("now", "prod").Link("away", "../..").Steps("COPY now config\nCOPY away /a");
 
         Assert.Contains("prod/elasticsearch.yml line 1", _folder.Refusal());
-        Assert.Contains("away: the link to ../.. leads to no file of the build context", _folder.Refusal());
+        Assert.Contains("away: the link to ../.. does not point to a file in the build context", _folder.Refusal());
     }
 
     [Theory]
@@ -84,7 +86,7 @@ public sealed class ImageContentTests : IDisposable
 
     [Theory]
     [InlineData("ENTRYPOINT [\"/bin/tini\", \"--\", \"/usr/local/bin/docker-entrypoint.sh\"]", "does not run quorum-entrypoint.sh")]
-    [InlineData("CMD [\"elasticsearch\"]", "another command than eswrapper")]
+    [InlineData("CMD [\"elasticsearch\"]", "a command other than eswrapper")]
     public void Start_PastOurEntryPoint_IsRefused(string step, string says) => Assert.Contains(says, _folder.Steps(step).Refusal());
 
     [Fact]

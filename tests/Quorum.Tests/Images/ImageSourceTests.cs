@@ -73,7 +73,7 @@ public sealed class ImageSourceTests : IDisposable
         var before = _folder.Tag();
 
         Assert.Equal(before, _folder.Write(file, "a, b").Tag());
-        Assert.Single(_folder.Read().Warnings, warning => warning.Contains($"/{file}: no COPY takes", StringComparison.Ordinal));
+        Assert.Single(_folder.Read().Warnings, warning => warning.Contains($"/{file}: no COPY step includes", StringComparison.Ordinal));
     }
 
     [Theory]
@@ -95,7 +95,7 @@ public sealed class ImageSourceTests : IDisposable
         File.Delete(_folder[TeamFolder.Yml]);
         File.CreateSymbolicLink(_folder[TeamFolder.Yml], "../prod.yml");
 
-        Assert.Contains("leads to no file", _folder.Refusal());
+        Assert.Contains("does not point to a file", _folder.Refusal());
         Assert.Contains("without a master", _folder.Write("prod.yml", "node.roles: [data]").Refusal());
     }
 

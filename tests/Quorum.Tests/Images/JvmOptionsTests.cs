@@ -11,8 +11,8 @@ public sealed class JvmOptionsTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Theory]
-    [InlineData("-Xms2g -Xmx2g", "line 1: -Xms2g is not alone on its line")]
-    [InlineData("-Xms2g\n-Xmx2g # half", "line 2: -Xmx2g is not alone on its line")]
+    [InlineData("-Xms2g -Xmx2g", "line 1: -Xms2g is followed by other text on the same line")]
+    [InlineData("-Xms2g\n-Xmx2g # half", "line 2: -Xmx2g is followed by other text on the same line")]
     [InlineData("-Xms31g\n-Xmx31g", "line 2: -Xmx31g does not fit the 7168 MiB that Elasticsearch has on m6i.large")]
     [InlineData("17-:-XX:MaxHeapSize=7168m", "line 1: -XX:MaxHeapSize=7168m does not fit")]
     [InlineData("-Xms1g\n-Xmx2g", "line 2: -Xmx2g differs from -Xms1g")]
@@ -67,7 +67,7 @@ public sealed class JvmOptionsTests : IDisposable
         Assert.Empty(_folder.Write("config/jvm.options", "-Xms31g\n-Xmx31g").Write(Heap, "-Xms2048m\n-Xmx2G").Read().Warnings);
 
     [Theory]
-    [InlineData(Heap, "line 1: -Xmx2g has no")]
+    [InlineData(Heap, "line 1: -Xmx2g is set without a matching")]
     [InlineData("config/jvm.options.d/heap", "does not read")]
     [InlineData("config/jvm.options.d/heap.options.txt", "does not read")]
     [InlineData("config/heap.options", "does not read")]

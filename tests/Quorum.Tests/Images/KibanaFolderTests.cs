@@ -5,7 +5,7 @@ using Quorum.Images.Kibana;
 
 namespace Quorum.Tests.Images;
 
-/// <summary>Kibana's folder is read as Elasticsearch's is.</summary>
+/// <summary>Tests that Kibana's image folder gets the same kinds of checks as Elasticsearch's image folder.</summary>
 public sealed class KibanaFolderTests : IDisposable
 {
     private const string Yml = "kibana.yml", From = "ARG BASE_IMAGE\nFROM ${BASE_IMAGE}\n";
@@ -138,10 +138,10 @@ public sealed class KibanaFolderTests : IDisposable
     public void NoLogin_OfTheCase_IsRefusedUnlessKibanaIsReachedByHttps()
     {
         _folder.Take("kibana-no-login");
-        Assert.Matches("line 2: xpack.security.secureCookies .*no login form.* → .*# reached by HTTPS", Refusal());
+        Assert.Matches("line 2: xpack.security.secureCookies .*disables the login form.* → .*# reached by HTTPS", Refusal());
 
         File.AppendAllText(_folder[$"../kibana/{Yml}"], "# reached by HTTPS\n");
-        Assert.Contains("no login form", Assert.Single(Read().Warnings));
+        Assert.Contains("disables the login form", Assert.Single(Read().Warnings));
     }
 
     [Theory]
@@ -192,8 +192,8 @@ public sealed class KibanaFolderTests : IDisposable
     [InlineData("xpack.actions.customHostSettings:\n- ssl: { rejectUnauthorized: false }", "8.19.21", "9.5.3")]
     public void RemovedSetting_IsAWarningBefore_AndRefusedAfter(string text, string before, string after)
     {
-        Assert.Contains("does not start", Assert.Single(With(Yml, text).On(before).Read().Warnings));
-        Assert.Contains("does not start", On(after).Refusal());
+        Assert.Contains("prevents that version from starting", Assert.Single(With(Yml, text).On(before).Read().Warnings));
+        Assert.Contains("prevents that version from starting", On(after).Refusal());
     }
 
     private static string Told(Func<ImageSource> read)

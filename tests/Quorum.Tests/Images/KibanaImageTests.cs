@@ -61,7 +61,7 @@ public sealed class KibanaImageTests : IDisposable
         var authorities = Assert.Single((List<object>)written["elasticsearch.ssl.certificateAuthorities"]);
         Assert.Equal("one\ntwo\n", await File.ReadAllTextAsync($"{authorities}"));
         Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, TempFolder.Mode(_root["quorum.yml"]));
-        // A team cannot set what the entry point sets.
+        // Every setting that the entry point writes is refused in the team's kibana.yml.
         Assert.All(written.Keys, name => Assert.Throws<StageException>(() => Read($"{name}: x")));
     }
 

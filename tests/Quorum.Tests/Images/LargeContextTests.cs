@@ -8,13 +8,15 @@ using Quorum.Input.Text;
 
 namespace Quorum.Tests.Images;
 
-/// <summary>Files that stay on disk are treated like those in memory.</summary>
+/// <summary>
+/// Tests that large files, which are streamed from disk, are handled in the same way as files that are loaded into memory.
+/// </summary>
 public sealed class LargeContextTests
 {
     private const string Words = "config/words.txt";
     private const int Lines = BuildContext.MaxBytesInMemory / 4;
 
-    /// <summary>A few bytes that matter, around the end of a block.</summary>
+    /// <summary>Generates files with line endings, NUL bytes and UTF-8 sequences near the boundary between two read blocks.</summary>
     private static readonly Gen<byte[]> Files =
         from block in Gen.OneOf(8, 4096, 8000, 16000)
         from before in Gen.Int[0, 8]

@@ -2,7 +2,9 @@ using Quorum.Settings;
 
 namespace Quorum.Tests.Images;
 
-/// <summary>No image is built with which one of Quorum's logins would fail, however the setting is written.</summary>
+/// <summary>
+/// Tests that the image build refuses a setting that would lock out one of Quorum's users, however the setting is written.
+/// </summary>
 public sealed class LoginSettingsTests : IDisposable
 {
     private const string Realms = "xpack.security.authc.realms";
@@ -77,7 +79,7 @@ public sealed class LoginSettingsTests : IDisposable
         Assert.Empty(On7().Write(TeamFolder.Yml, yml).Steps(steps).Read().Warnings);
 
     [Theory]
-    [InlineData($"{Realms}.native1.type: native", "", "in the form of Elasticsearch 6")]
+    [InlineData($"{Realms}.native1.type: native", "", "the realm syntax of Elasticsearch 6")]
     [InlineData("xpack.security.http.ssl.client_authentication: REQUIRED", "", "would lock out the health check")]
     [InlineData("", "ENV xpack.security.enabled=false", "would lock Quorum out")]
     [InlineData("", "ENV ES_SETTING_XPACK_SECURITY_HTTP_SSL_ENABLED=false", "would lock Quorum out")]

@@ -4,7 +4,10 @@ using static Quorum.Tests.Images.TeamFolder;
 
 namespace Quorum.Tests.Images;
 
-/// <summary>What is called unreadable here was refused or misread by the settings loader of Elasticsearch 7.17.29 and 8.17.2.</summary>
+/// <summary>
+/// Tests the checks of elasticsearch.yml. The settings loader of Elasticsearch 7.17.29 and 8.17.2 refused or misread each file that these
+/// tests call unreadable.
+/// </summary>
 public sealed class SettingsFileTests : IDisposable
 {
     private readonly TeamFolder _folder = new();

@@ -32,10 +32,10 @@ internal sealed class TeamFolder : IDisposable
         return this;
     }
 
-    /// <summary>Adds steps to the Dockerfile, after its own.</summary>
+    /// <summary>Appends steps to the Dockerfile.</summary>
     public TeamFolder Steps(string steps) => Write("Dockerfile", File.ReadAllText(this["Dockerfile"]) + steps + "\n");
 
-    /// <summary>Lays a folder of <c>tests/cases/plan-cases</c> over the repository.</summary>
+    /// <summary>Copies a test case from <c>tests/cases/plan-cases</c> into the temporary repository.</summary>
     public TeamFolder Take(string name)
     {
         var folder = Path.Combine(Repository.Root, "tests", "cases", "plan-cases", name);
@@ -64,7 +64,7 @@ internal sealed class TeamFolder : IDisposable
 
     public string Tag() => ContentTag.Compute(Read().Context, new Dictionary<string, string>(), null, "linux/amd64");
 
-    /// <summary>A file as the engine receives it; null when it is not sent.</summary>
+    /// <summary>Returns a file's content as the Docker engine receives it, or null if the file is not sent.</summary>
     public string? Sent(string file)
     {
         using var archive = new TarReader(Read().Context.OpenTar());

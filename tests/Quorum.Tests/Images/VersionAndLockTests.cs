@@ -86,8 +86,8 @@ public sealed class VersionAndLockTests
 
     [Theory]
     [InlineData("8.19.26", 60, "")]
-    [InlineData("8.19.26", 61, "compare it with Elasticsearch's release notes")]
-    [InlineData("8.19.99", 0, "does not know it")]
+    [InlineData("8.19.26", 61, "check Elasticsearch's release notes")]
+    [InlineData("8.19.99", 0, "is not in the list of known versions")]
     public void Doubts_OldListOrUnknownRelease_AreNamed(string running, int days, string says)
     {
         var now = new DateTimeOffset(DateTime.Parse(KnownVersions.Default.AsOf, CultureInfo.InvariantCulture), TimeSpan.Zero).AddDays(days);
@@ -144,8 +144,8 @@ public sealed class VersionAndLockTests
     }
 
     [Theory]
-    [InlineData("8.0.1", "go to 8.1.2")]
-    [InlineData("8.0.2", "go to 8.1.2")]
+    [InlineData("8.0.1", "upgrade to 8.1.2")]
+    [InlineData("8.0.2", "upgrade to 8.1.2")]
     [InlineData("8.0.3", "wait for the next release of 8.1")]
     public void AgainstStep_ReleasedEarlier_NamesTheNewestGoodReleaseThatIsNot(string from, string wayOut) =>
         Assert.Equal(wayOut, Assert.Single(Few().AgainstStep(ElasticsearchVersion.Parse(from), new(8, 1, 0))).WayOut);

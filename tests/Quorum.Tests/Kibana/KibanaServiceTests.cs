@@ -9,7 +9,10 @@ using Task = System.Threading.Tasks.Task;
 
 namespace Quorum.Tests.Kibana;
 
-/// <summary>A stopped Kibana, and an ECS that gives a higher count to the former deployment for as long as it lists that one.</summary>
+/// <summary>
+/// Tests starting a stopped Kibana service. When the desired count is raised, the fake ECS also starts a task of the previous deployment if
+/// that deployment is still listed.
+/// </summary>
 public sealed class KibanaServiceTests
 {
     private const string Former = "kibana:1", Next = "kibana:2";
@@ -29,7 +32,7 @@ public sealed class KibanaServiceTests
         Assert.Equal([Next], _started.Select(task => task.TaskDefinitionArn));
     }
 
-    /// <summary>The run before was killed between its two calls.</summary>
+    /// <summary>The previous run was killed after it set the task definition, but before it raised the desired count.</summary>
     [Fact]
     public async Task Run_WhileTheFormerDeploymentIsStillListed_NeverStartsTheFormerRevision()
     {

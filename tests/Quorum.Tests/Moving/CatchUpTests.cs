@@ -9,7 +9,10 @@ using Quorum.Tests.Smoke;
 
 namespace Quorum.Tests.Moving;
 
-/// <summary>What a move's copy takes over from its original, against one node that judges a request by a word in it.</summary>
+/// <summary>
+/// Tests how MoveIn applies the settings and mappings of the original index to its copy. The fake node accepts or rejects a request based
+/// on keywords in the request body.
+/// </summary>
 public sealed class CatchUpTests : HttpMessageHandler
 {
     private static readonly IndexDescription Copy = new("shop", new([], []), []);

@@ -21,9 +21,9 @@ public sealed class MovePlanTests
     private static readonly OldState Emptied = new(new Dictionary<string, IndexDescription>(), Primaries());
 
     [Theory]
-    [InlineData("index.version.created", "6082399", "Elasticsearch 6 created it.*reindex")]
-    [InlineData("index.routing.allocation.require.box", "large", "no node matches .*box: large.*add such nodes")]
-    [InlineData("index.routing.allocation.include._tier_preference", "data_warm", "no node has the role data_warm.*add such nodes")]
+    [InlineData("index.version.created", "6082399", "created by Elasticsearch 6,.*reindex")]
+    [InlineData("index.routing.allocation.require.box", "large", "no node matches .*box: large.*add matching nodes")]
+    [InlineData("index.routing.allocation.include._tier_preference", "data_warm", "no node has the role data_warm.*add matching nodes")]
     [InlineData("index.store.type", "snapshot", "searchable snapshot.*reindex")]
     [InlineData("index.version.created", "7172999", "^$")]
     public void Index_WithThisSettingOnTheOldCluster_GetsItsReasonAndRemedy(string setting, string value, string expected)
@@ -34,7 +34,7 @@ public sealed class MovePlanTests
         Assert.DoesNotContain(ObstaclesOf(plan), obstacle => obstacle.Index == "books");
     }
 
-    /// <summary>The law: only an index that this move made, and that is as the move left it, may be overwritten.</summary>
+    /// <summary>Property: a move may overwrite an index only if the same move created the index and nobody has changed it since.</summary>
     [Fact]
     public void Index_InEachStateHere_IsOverwrittenOnlyWhenTheMoveLeftItSo()
     {
@@ -53,7 +53,7 @@ public sealed class MovePlanTests
     {
         var plan = Plan("shop") with { Site = RestorePlanTests.Site(room: 0) };
 
-        Assert.Matches("it needs 2 GiB.*larger volumes", Told(plan));
+        Assert.Matches("the restore needs 2 GiB.*larger volumes", Told(plan));
         Assert.Empty(Told(Moved(plan)));
     }
 
@@ -66,7 +66,7 @@ public sealed class MovePlanTests
 
         Assert.Matches("lacks shop", Assert.Throws<MoveRefusedException>(() => MoveSnapshot.Choose([older, part.Snapshot], All)).Message);
         Assert.Matches("^shop: an earlier round", Told(Moved(part)));
-        Assert.Matches("^shop: the old cluster has it", Told(part with { Old = old, Request = All with { IsLast = true } }));
+        Assert.Matches("^shop: it exists on the old cluster", Told(part with { Old = old, Request = All with { IsLast = true } }));
         Assert.Matches("^shop: .*lacks some", Told(part with { Snapshot = part.Snapshot with { Failures = [new("shop")] } }));
     }
 
@@ -80,7 +80,7 @@ public sealed class MovePlanTests
 
     [Theory]
     [InlineData("2.11.0", 136_327_827, "from-opensearch")]
-    [InlineData("8.19.0", 8_536_000, "8.19.0 or later")]
+    [InlineData("8.19.0", 8_536_000, "a version from 8.19.0 up to")]
     [InlineData("6.8.23", 6_082_399, "up to 7.x")]
     public void Snapshot_ThatTheNodesCannotRead_IsRefused(string version, long id, string wayOut)
     {
@@ -105,7 +105,7 @@ public sealed class MovePlanTests
         Obstacle? Against(OldState old) => MoveProof.AgainstOld(plan.Site.Indices["shop"], plan.Primaries, old);
     }
 
-    /// <summary>A snapshot beside writers can hold the last write and lack an earlier one.</summary>
+    /// <summary>A snapshot that is taken while clients are writing can contain the latest write but miss an earlier write.</summary>
     [Fact]
     public void Copy_WithTheOldClustersLastWrite_IsKeptOnlyWhileTheSnapshotHasItsSize()
     {
@@ -163,9 +163,10 @@ public sealed class MovePlanTests
         var alias = Plan("shop") with { Site = Plan().Site with { Names = new HashSet<string> { "shop" } } };
 
         Assert.Matches("^shop: an alias or a data stream has that name", Told(alias));
-        Assert.Matches("lifted here; put it back", Told(lifted));
-        Assert.Matches("lifted here; .*delete it here", Told(With(lifted, Earlier with { Writes = null })));
-        Assert.Matches("a shard of it does not answer", Told(silent));
+        Assert.Matches("block was removed on this cluster; add the write block again", Told(lifted));
+        Assert.Matches(
+            "block was removed on this cluster; .*on this cluster, delete it", Told(With(lifted, Earlier with { Writes = null })));
+        Assert.Matches("one of its shards does not respond", Told(silent));
         Assert.Matches("from a newer snapshot", Told(With(Moved(Plan("shop")), Earlier with { Taken = 3 })));
     }
 
@@ -185,7 +186,7 @@ public sealed class MovePlanTests
     {
         var plan = With(Moved(Plan("shop") with { Site = RestorePlanTests.Site(room: 0) }), "index.number_of_replicas", "2");
 
-        Assert.Matches("it needs 6 GiB", Told(Sized(plan, new(1, 3 * GiB))));
+        Assert.Matches("the restore needs 6 GiB", Told(Sized(plan, new(1, 3 * GiB))));
     }
 
     [Fact]
@@ -197,14 +198,14 @@ public sealed class MovePlanTests
         Assert.Equal(["shop"], gone.Expired);
         Assert.Empty(Told(gone));
         Assert.Empty(unsaved.Expired);
-        Assert.Matches("^shop: only its copy here is left", Told(unsaved));
+        Assert.Matches("^shop: it is no longer on the old cluster .*this cluster has the only copy", Told(unsaved));
         Assert.Empty((gone with { Old = Old([], Shard) }).Expired);
         Assert.Empty((gone with { Request = All with { Except = ["shop"] } }).Expired);
         Assert.Empty(Moved(gone, source: null).Expired);
         Assert.Empty(Moved(gone, source: "other").Expired);
     }
 
-    /// <summary>The address may be that of another cluster, which never had the index.</summary>
+    /// <summary>The address given for the old cluster could point to a different cluster, which never had the index.</summary>
     [Fact]
     public void Copy_ThatTheSnapshotHoldsAndTheOldClusterLacks_IsDeletedOnlyByTheLastRound()
     {
@@ -226,7 +227,7 @@ public sealed class MovePlanTests
     }
 
     [Theory]
-    [InlineData("wages", "^wages: the login may not see it")]
+    [InlineData("wages", "^wages: the old cluster's login has no permission to see it")]
     [InlineData("left-out", "^$")]
     [InlineData("partial-.ds-logs-2026.01.01-000001", "^$")]
     public void Original_ThatTheLoginMayNotSee_StopsTheLastRoundIfItIsToMove(string index, string expected)
@@ -238,8 +239,8 @@ public sealed class MovePlanTests
 
     [Theory]
     [InlineData("3", false, "^$")]
-    [InlineData("3", true, "^shop: .*this snapshot lacks it")]
-    [InlineData("1", false, "^shop: .*this snapshot lacks it")]
+    [InlineData("3", true, "^shop: .*missing from this snapshot")]
+    [InlineData("1", false, "^shop: .*missing from this snapshot")]
     public void Original_ThatTheSnapshotLacks_CanWaitOnlyIfItIsYoungerAndARoundFollows(string created, bool isLast, string expected)
     {
         var old = Old(new() { [OldState.Created] = created }, Shard, "books");
@@ -248,8 +249,8 @@ public sealed class MovePlanTests
     }
 
     [Theory]
-    [InlineData("200", "^$", "another index of that name")]
-    [InlineData("2000", "this snapshot lacks it", "this snapshot lacks it")]
+    [InlineData("200", "^$", "a different index of that name")]
+    [InlineData("2000", "missing from this snapshot", "missing from this snapshot")]
     public void Original_DatedJustAfterASnapshotWithItsName_IsJudgedByItsCopy(string created, string atFirst, string withANamesake)
     {
         var plan = Plan("shop") with { Old = Old(new() { [OldState.Created] = created }, Shard), Request = Last };
@@ -264,8 +265,8 @@ public sealed class MovePlanTests
         var lagging = With(Moved(Plan("shop")), OfThisSnapshot) with { Old = Old([], Shard with { LastWrite = 10 }) };
 
         Assert.Empty(Told(lagging));
-        Assert.Matches("has had 10 writes, and on the old cluster 11", Told(lagging with { Request = Last }));
-        Assert.Matches("another index of that name", Told(lagging with { Old = Old(new() { [OldState.Created] = "1" }, Shard) }));
+        Assert.Matches("has had 10 writes here, but 11 writes on the old cluster", Told(lagging with { Request = Last }));
+        Assert.Matches("a different index of that name", Told(lagging with { Old = Old(new() { [OldState.Created] = "1" }, Shard) }));
     }
 
     [Fact]
@@ -315,7 +316,7 @@ public sealed class MovePlanTests
     [InlineData("*", null, "running", "no finished snapshot named running")]
     [InlineData("*", null, null, "The newest snapshot, part, lacks shop")]
     [InlineData("shop+boks", null, "whole", "has no index boks")]
-    [InlineData("shop", "shop", "whole", "has no index that is not left out")]
+    [InlineData("shop", "shop", "whole", "has no index left to move after the exclusions")]
     public void Snapshot_OfARound_IsAFinishedOneThatHoldsWhatIsChosen(string indices, string? except, string? named, string expected)
     {
         var whole = Plan("books", "shop").Snapshot with { Snapshot = "whole" };
@@ -355,10 +356,10 @@ public sealed class MovePlanTests
         var wider = Old([], Shard) with { Primaries = Primaries(Shard, second) };
 
         Assert.Null(Against(null, Shard));
-        Assert.Matches("does not answer here", Against(null));
-        Assert.Matches("does not answer here", Against(null, Shard, second with { LastWrite = null }));
-        Assert.Matches("does not answer on the old cluster", Against(Old([], Shard with { LastWrite = null }), Shard));
-        Assert.Matches("another index of that name", Against(wider, Shard));
+        Assert.Matches("does not respond on this cluster", Against(null));
+        Assert.Matches("does not respond on this cluster", Against(null, Shard, second with { LastWrite = null }));
+        Assert.Matches("does not respond on the old cluster", Against(Old([], Shard with { LastWrite = null }), Shard));
+        Assert.Matches("a different index of that name", Against(wider, Shard));
 
         string? Against(OldState? old, params ShardFacts[] here) => MoveProof.AgainstOld(copy, Primaries(here), old)?.What;
     }
@@ -369,7 +370,7 @@ public sealed class MovePlanTests
     private static List<Obstacle> ObstaclesOf(MovePlan plan) =>
         [.. new RoundObstacles(plan).Find(), .. plan.Old is null ? [] : new LastRoundObstacles(plan, plan.Old).Find()];
 
-    /// <summary>Only the index shop has these settings.</summary>
+    /// <summary>Creates the old cluster's state. The settings apply only to the index "shop".</summary>
     private static OldState Old(JsonObject settings, ShardFacts shard, params string[] others)
     {
         var plain = others.Select(name => new IndexDescription(name, new([], []), []));
@@ -402,7 +403,7 @@ public sealed class MovePlanTests
 
     private static MovePlan With(MovePlan moved, MoveMark mark) => With(moved, MoveMark.Setting, $"{mark}");
 
-    /// <summary>Gives the copy of shop a setting.</summary>
+    /// <summary>Adds a setting to the copy of the index "shop".</summary>
     private static MovePlan With(MovePlan moved, string setting, string value)
     {
         var settings = new Dictionary<string, string>(moved.Site.Indices["shop"].All) { [setting] = value };

@@ -5,7 +5,7 @@ using Quorum.Running;
 
 namespace Quorum.Tests.Reports;
 
-/// <summary>The step output by which the weekly workflow starts a deployment.</summary>
+/// <summary>Tests the step output deploy-due, which tells the weekly workflow to start a deployment.</summary>
 public sealed class DeployDueTests : IDisposable
 {
     private readonly string _outputs = Path.GetTempFileName();

@@ -46,7 +46,7 @@ public sealed class GitHubActionsTests : IDisposable
         var text = File.ReadAllText(Summary);
         Assert.InRange(Encoding.UTF8.GetByteCount(text), GitHubActions.MaxSummaryBytes - 200, GitHubActions.MaxSummaryBytes);
         Assert.StartsWith("first\nä line", text);
-        Assert.Contains("in the summary\n\n\n*(cut", text);
+        Assert.Contains("in the summary\n\n\n*(truncated", text);
     }
 
     [Fact]

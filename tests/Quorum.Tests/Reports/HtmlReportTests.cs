@@ -24,7 +24,7 @@ public sealed class HtmlReportTests
         string[] parts =
         [
             "BuildImage", "sha256:1111", "es-a1 stopping", "exit 143", "logs[3] has its only started copy", "on attempt 2",
-            "Delete or move indices", "aws:ec2/launchTemplate:LaunchTemplate", "health yellow", "writer 1 without an answer", "es-c2",
+            "Delete or move indices", "aws:ec2/launchTemplate:LaunchTemplate", "health yellow", "writer 1 got no response", "es-c2",
         ];
         Assert.All(parts, part => Assert.Contains(part, html));
         Assert.Equal(failed, html.Contains("vm.max_map_count", StringComparison.Ordinal));
@@ -150,8 +150,8 @@ public sealed class HtmlReportTests
     public void Topology_ManySlots_IsShownZoneByZoneWithWhatChanged()
     {
         var html = HtmlReport.Render(SampleReport.Of(slotsPerZone: 30));
-        Assert.Contains("<caption>us-east-1a: 30 slots, 30 on another image</caption>", html);
-        Assert.Contains("<caption>us-east-1c: 29 of 30 slots in the cluster, 30 on another image</caption>", html);
+        Assert.Contains("<caption>us-east-1a: 30 slots, 30 with a changed image</caption>", html);
+        Assert.Contains("<caption>us-east-1c: 29 of 30 slots in the cluster, 30 with a changed image</caption>", html);
         Assert.Equal(90, Regex.Count(html, "8.17.1 → 8.17.2"));
         Assert.Matches("<tr class=\"bad\"><td[^>]*>es-c2</td><td[^>]*>not in the cluster</td>", html);
     }

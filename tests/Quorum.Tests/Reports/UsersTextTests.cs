@@ -4,7 +4,9 @@ using Quorum.Running.Display;
 
 namespace Quorum.Tests.Reports;
 
-/// <summary>What people wrote stays text, and stays short.</summary>
+/// <summary>
+/// Tests that user-supplied text cannot act as a GitHub Actions command or as Markdown, and that long error lists are truncated.
+/// </summary>
 public sealed class UsersTextTests
 {
     private readonly StringWriter _log = new();

@@ -5,7 +5,7 @@ using Quorum.Tests.Smoke;
 
 namespace Quorum.Tests.Reports;
 
-/// <summary>No wait is silent, also where there is no terminal.</summary>
+/// <summary>Tests that every wait prints its progress, even when the output is not a terminal.</summary>
 public sealed class WaitTests
 {
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
@@ -50,7 +50,7 @@ public sealed class WaitTests
 
         Assert.Equal(
             [
-                "12:00:25 Deploy: still working (begun 25 s ago)",
+                "12:00:25 Deploy: still working (started 25 s ago)",
                 "12:00:50 Deploy: still working (25 s ago: es-a1: recovering)",
                 "12:01:15 Deploy: still working (50 s ago: es-a1: recovering)",
             ],
@@ -65,7 +65,10 @@ public sealed class WaitTests
         Assert.Equal([0, 2, 5, 9, 13], await wait.LooksAsync(default).Select(waited => waited.TotalSeconds).ToListAsync());
     }
 
-    /// <summary>These pause for a fixed time, repeat a call, or are the drivers, whose decisions are reported.</summary>
+    /// <summary>
+    /// Only the listed files may pause without the Wait class. They pause for a fixed time, retry a call, or drive a roll and report their
+    /// own decisions.
+    /// </summary>
     [Fact]
     public void Sources_ThatPauseWithoutAWait_AreOnlyTheKnownOnes()
     {
@@ -82,7 +85,7 @@ public sealed class WaitTests
         Assert.Equal(known, pausing.Select(Path.GetFileNameWithoutExtension).Order(StringComparer.Ordinal));
     }
 
-    // The test ticks in the place of the timer.
+    // The test refreshes the progress display itself, instead of using the timer.
     private Task<bool> TickAsync()
     {
         _display.Tick("Deploy");

@@ -18,7 +18,7 @@ public sealed class ProofGapTests
         var node = new ElasticsearchClient(http, [new("http://es-a1:9200/")], Patient.Client);
         var reader = new ProofReader(1, [node], [], new() { Outages = outages }, clock);
 
-        // The first opening fails, and the second succeeds.
+        // The first attempt to open the tunnel fails, and the second attempt succeeds.
         clock.Pass(1);
         outages.Begin(reopened);
         clock.Pass(5);

@@ -22,13 +22,13 @@ public sealed class WipeDecisionTests
     [Fact]
     public void Slot_ThatMayHoldData_IsRefusedWithTheReason()
     {
-        Refused("cannot tell", Out with { Cluster = ClusterSnapshot.Unreachable(Make.Now, "silence", 3) });
-        Refused("not of the deployed cluster", Out with { Cluster = Out.Cluster with { ClusterUuid = "another" } });
+        Refused("could not be queried", Out with { Cluster = ClusterSnapshot.Unreachable(Make.Now, "silence", 3) });
+        Refused("do not belong to the deployed cluster", Out with { Cluster = Out.Cluster with { ClusterUuid = "another" } });
         Refused("working member", Out with { Cluster = Out.Cluster with { Joined = Present.All } });
         Refused("working member", Out, follows: "uuid-1");
         Refused("only copy of [one][0]", Out with { Cluster = Out.Cluster with { Shards = [Make.Shard("one", 0, 0)] } });
-        Refused("no service", Out with { Ecs = Out.Ecs.With(0, slot => slot with { Exists = false }) });
-        Refused("no service", Out with { Ecs = Out.Ecs.With(0, slot => slot with { ReadyInstance = null }) });
+        Refused("needs an ECS service", Out with { Ecs = Out.Ecs.With(0, slot => slot with { Exists = false }) });
+        Refused("exactly one ready instance", Out with { Ecs = Out.Ecs.With(0, slot => slot with { ReadyInstance = null }) });
 
         static void Refused(string why, Observation seen, string? follows = null) =>
             Assert.Contains(why, Assert.Throws<StageException>(() => Wipe.RequireSafe(seen, follows)).Message);

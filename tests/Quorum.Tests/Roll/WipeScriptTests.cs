@@ -18,7 +18,8 @@ public sealed class WipeScriptTests
         var volume = Directory.CreateTempSubdirectory("quorum-wipe-");
         volume.CreateSubdirectory("indices/0");
         volume.CreateSubdirectory("lost+found");
-        // Written by another process: this one's file locks could live on in a child that another test is starting.
+        // A separate process writes the files. If the test process wrote them, a child process that another test is starting could inherit
+        // its file locks.
         const string prepare = "echo es-a1 | tee .quorum-slot .quorum-lock >.hidden; exec \"$@\"";
         string[] node = inUse ? ["flock", "--close", ".quorum-lock"] : [];
         string[] arguments =

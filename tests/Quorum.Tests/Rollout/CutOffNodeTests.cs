@@ -5,7 +5,9 @@ using Quorum.Roll;
 
 namespace Quorum.Tests.Rollout;
 
-/// <summary>From 9.2 on a node gives its own copy of the cluster's state, also when it no longer reaches the master.</summary>
+/// <summary>
+/// In Elasticsearch 9.2 and later, a node returns its local copy of the cluster state, even if it can no longer reach the master.
+/// </summary>
 public sealed class CutOffNodeTests
 {
     [Fact]
@@ -21,7 +23,9 @@ public sealed class CutOffNodeTests
         Assert.Equal("es-b1", goal.Names(Assert.Single(seen.Shards).Started));
     }
 
-    /// <summary>es-a1 still has the replica on es-c1 as started. The master knows that it has failed.</summary>
+    /// <summary>
+    /// A fake cluster in which es-a1 still reports the replica on es-c1 as started, although the master knows that the replica has failed.
+    /// </summary>
     private sealed class FirstIsCutOff : HttpMessageHandler
     {
         private const string Nodes = """ "nodes":{"a":{"name":"es-a1"},"b":{"name":"es-b1"},"c":{"name":"es-c1"}} """;

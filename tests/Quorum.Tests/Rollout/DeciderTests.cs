@@ -116,7 +116,8 @@ public sealed class DeciderTests
     [InlineData(
         "fatal exception while booting Elasticsearchjava.lang.IllegalArgumentException: unknown setting [a]", 1, "unknown setting [a]")]
     [InlineData(
-        "Essential container in task exited", 78, "a bootstrap check failed (exit code 78): vm.max_map_count, ulimits or memory lock")]
+        "Essential container in task exited",
+        78, "a bootstrap check failed (exit code 78): check vm.max_map_count, ulimits and memory lock")]
     [InlineData("CannotPullContainerError: pull access denied", null, "CannotPullContainerError: pull access denied")]
     public void Failed_SlotWhoseTaskEnded_SaysWhyInPlainWords(string reason, int? code, string why)
     {

@@ -9,7 +9,7 @@ using Quorum.Tests.Clients.Access;
 
 namespace Quorum.Tests.Rollout;
 
-/// <summary>The cluster's lock beside a second run, and on a store that fails.</summary>
+/// <summary>Tests the cluster's lock when a second run competes for it, and when calls to the lock's store fail.</summary>
 public sealed class LockTests
 {
     private static readonly LockOwner Ann = new("Ann", "a");
@@ -17,7 +17,7 @@ public sealed class LockTests
 
     private readonly ObedientCluster _cluster = new(Make.Goal(3, 1));
 
-    /// <summary>The versions of the lock's parameter. One that SSM has dropped is null.</summary>
+    /// <summary>The versions of the lock's SSM parameter. A version that SSM has discarded is null.</summary>
     private readonly List<string?> _versions = [];
 
     private SsmLock Stored => new(new(Scripted.Client<IAmazonSimpleSystemsManagement>(Answer), "/quorum/test"));

@@ -3,7 +3,7 @@ using Quorum.Rollout.Observing;
 
 namespace Quorum.Tests.Rollout;
 
-/// <summary>Whose answers are believed when nodes disagree.</summary>
+/// <summary>Tests which responses Quorum trusts when nodes disagree.</summary>
 public sealed class OneViewTests
 {
     private static readonly Dictionary<string, NodeAnswer> Kinds = new()
@@ -37,10 +37,10 @@ public sealed class OneViewTests
     [Theory]
     [InlineData("ours", "b", 2, null)]
     [InlineData(null, "b", 2, null)]
-    [InlineData("another", "b", 2, "the answers come from different clusters: ours, another")]
+    [InlineData("another", "b", 2, "the responses come from different clusters: ours, another")]
     [InlineData("ours", null, 2, "there is no elected master")]
-    [InlineData("ours", "a", 2, "the answers disagree: the elected master is not in the list of nodes")]
-    [InlineData("ours", "b", 3, "the answers disagree: they count 2 and 3 nodes")]
+    [InlineData("ours", "a", 2, "the cluster's responses disagree: the elected master is not in the list of nodes")]
+    [InlineData("ours", "b", 3, "the cluster's responses disagree on the number of nodes: 2 and 3")]
     public void Answers_OfSeveralRequests_AreAnObservationOnlyWhenTheyAgree(string? uuid, string? master, int count, string? why) =>
         Assert.Equal(why, new ClusterAnswers(["ours", uuid], master, ["b", "c"], [2, count]).Disagreement);
 
@@ -53,7 +53,7 @@ public sealed class OneViewTests
         var cluster = new ObedientCluster(Make.Goal(3, 1), seen => OnlyTheFirstIsIn(seen, "uuid-1")) { Follows = follows };
         var result = cluster.Roll(Make.Quick);
         Assert.Equal(areStopped, cluster.Told.Any(call => call.StartsWith("stop", StringComparison.Ordinal)));
-        Assert.Equal(!areStopped, result.Reason == "es-b1 seemed out of the cluster, but says that it is a member");
+        Assert.Equal(!areStopped, result.Reason == "es-b1 seemed to have left the cluster, but reports being a member");
     }
 
     [Fact]

@@ -4,12 +4,12 @@ using Quorum.Rollout.Rules;
 
 namespace Quorum.Tests.Rollout;
 
-/// <summary>What a roll does about copies that cannot come back.</summary>
+/// <summary>Tests how a roll handles shard copies that would stay unassigned after a restart.</summary>
 public sealed class PlacementRuleTests
 {
     private const string Rule = "copies-return";
 
-    // The slots are es-a1 0, es-a2 1, es-b1 2, es-b2 3, es-c1 4 and es-c2 5. Only es-a2 is warm.
+    // The slot numbers are es-a1 = 0, es-a2 = 1, es-b1 = 2, es-b2 = 3, es-c1 = 4 and es-c2 = 5. Only es-a2 is in the warm tier.
     private static readonly Goal Goal = Make.Goal(3, 2, roles: name => name switch
     {
         "es-a2" => SlotRoles.Warm,
@@ -22,12 +22,12 @@ public sealed class PlacementRuleTests
     private static readonly AllocationFilter? OnlyA1 = AllocationFilter.Of(["index.routing.allocation.require._name=es-a1"]);
 
     [Theory]
-    [InlineData("require._name=es-a1", "allows es-a1, with places for 1 of each shard's 2 copies")]
+    [InlineData("require._name=es-a1", "allows es-a1, which leaves room for only 1 of each shard's 2 copies")]
     [InlineData("require._id=n0", "allows es-a1,")]
     [InlineData("require._name=nobody", "allows no slot,")]
-    [InlineData("include._name=es-a*", "allows es-a1, es-a2, with places for 1")]
-    [InlineData("require.zone=us-east-1a", "with places for 1")]
-    [InlineData("exclude._name=es-b*,es-c*", "with places for 1")]
+    [InlineData("include._name=es-a*", "allows es-a1, es-a2, which leaves room for only 1")]
+    [InlineData("require.zone=us-east-1a", "which leaves room for only 1")]
+    [InlineData("exclude._name=es-b*,es-c*", "which leaves room for only 1")]
     [InlineData("include._name=es-a1,es-c2", null)]
     [InlineData("exclude._name=es-c2", null)]
     public void Roll_IndexWithAFilter_HaltsBeforeAnyStopOnlyWithoutPlaces(string filter, string? why)
@@ -50,7 +50,7 @@ public sealed class PlacementRuleTests
         AssertHalts(Decide([OnA1AndC2 with { Tiers = [SlotRoles.Cold, SlotRoles.Hot] }]), why: null, "");
 
     [Theory]
-    [InlineData(4, "leaves places for 6 of 8 copies")]
+    [InlineData(4, "leaves room for only 6 of 8 copies")]
     [InlineData(3, null)]
     public void Roll_IndexOverItsLimitPerNode_HaltsOnlyWithoutPlaces(int shards, string? why) => AssertHalts(
         Decide([.. Shards(shards).Select(shard => shard with { MostPerNode = 1 })]),
@@ -58,12 +58,12 @@ public sealed class PlacementRuleTests
         "index.routing.allocation.total_shards_per_node");
 
     [Theory]
-    [InlineData(4, "leaves places for 6 of 8 copies")]
+    [InlineData(4, "leaves room for only 6 of 8 copies")]
     [InlineData(3, null)]
     public void Roll_NodesOverTheClustersLimit_HaltsOnlyWithoutPlaces(int shards, string? why) =>
         AssertHalts(Decide(Shards(shards), mostPerNode: 1), why, "cluster.routing.allocation.total_shards_per_node");
 
-    /// <summary>Allocated bytes stand for the work, because they do not depend on the machine's speed.</summary>
+    /// <summary>Measures allocated bytes instead of time, so that the result does not depend on the machine's speed.</summary>
     [Fact]
     public void Rule_WithTenTimesTheSlots_DoesNotReadTheShardsForEachSlot()
     {
@@ -84,7 +84,7 @@ public sealed class PlacementRuleTests
     [Fact]
     public void Roll_NodeOverTheClustersLimit_NamesAnIndexOfThatNode() => AssertHalts(
         Decide([Make.Shard("others", 0, 2, 4), .. Shards(4)], mostPerNode: 1),
-        "copies of logs could not return",
+        "copies of logs would stay unassigned",
         "cluster.routing.allocation.total_shards_per_node");
 
     [Theory]
@@ -127,7 +127,7 @@ public sealed class PlacementRuleTests
         var leaving = new CopyView(0, Primary: true, CopyState.Relocating, InSync: true) { Target = 2 };
         ShardView[] shards = [new("logs", 0, [leaving, OnA1AndC2.Copies[1]]), Make.Shard("logs", 1, 0, 4), Make.Shard("logs", 2, 1, 3)];
 
-        // The index has more copies than places, but no slot will be over its limit.
+        // The index has more shard copies than the slots can hold, but no slot exceeds total_shards_per_node after the move.
         shards = [.. shards, Make.Shard("logs", 3, ClusterSnapshot.Foreign, ClusterSnapshot.Foreign)];
 
         AssertHalts(Decide([.. shards.Select(shard => shard with { MostPerNode = 1 })]), why: null, "");
@@ -195,7 +195,7 @@ public sealed class PlacementRuleTests
     public void Roll_WithOneCopyMoreThanALimitHasPlacesFor_Halts()
     {
         ShardView[] hot = [.. Shards(3).Select(shard => shard with { Tiers = [SlotRoles.Hot] })];
-        const string why = "leaves places for 5 of 6 copies", limit = "routing.allocation.total_shards_per_node";
+        const string why = "leaves room for only 5 of 6 copies", limit = "routing.allocation.total_shards_per_node";
 
         AssertHalts(Decide([.. hot.Select(shard => shard with { MostPerNode = 1 })]), why, $"index.{limit}");
         AssertHalts(Decide(hot, mostPerNode: 1), why, $"cluster.{limit}");

@@ -41,7 +41,7 @@ public sealed class RefreshTests
     [Fact]
     public void Stopped_ByThisRoll_SaysWhichInstanceItReplacesAndWhy() =>
         Assert.Equal(
-            "replace the instance of es-a2 (es-a2-0 is of version 1 of lt)",
+            "replace the instance of es-a2 (es-a2-0 was launched from version 1 of lt)",
             Decide(Make.Behind(Goal, Stopped)).Explain(Make.Behind(Goal, Stopped), Goal, Make.Quick));
 
     [Fact]
@@ -50,7 +50,7 @@ public sealed class RefreshTests
         var decision = Decide(On(Make.Behind(Goal, Stopped), A2, New("i-new")));
         Assert.Equal((DecisionKind.Wait, WaitFor.Instance), (decision.Kind, decision.For));
         Assert.Contains(
-            "ECS still has es-a2-0",
+            "ECS still lists es-a2-0",
             decision.Explain(On(Make.Behind(Goal, Stopped), A2, New("i-new")), Goal, Make.Quick),
             StringComparison.Ordinal);
     }
@@ -73,13 +73,13 @@ public sealed class RefreshTests
     public void Plan_NamesWhatIsBehindThenTheOrder()
     {
         var text = RefreshPlan.Of(Make.Behind(Goal, o => On(o, B2, new InstanceView("i-hand", null))), Goal, Make.Quick).ToString();
-        Assert.StartsWith("es-a1: es-a1-0 is of version 1 of lt, version 2 is current\n", text, StringComparison.Ordinal);
-        Assert.Contains("left alone: es-b2 (i-hand)\n", text, StringComparison.Ordinal);
+        Assert.StartsWith("es-a1: es-a1-0 was launched from version 1 of lt, version 2 is current\n", text, StringComparison.Ordinal);
+        Assert.Contains("skipping instances not started from a launch template: es-b2 (i-hand)\n", text, StringComparison.Ordinal);
         Assert.Contains("  1. canary es-a2\n", text, StringComparison.Ordinal);
         Assert.True(text.IndexOf("restart es-b1", StringComparison.Ordinal) < text.IndexOf("restart es-a1", StringComparison.Ordinal));
         var none = Make.Behind(Goal);
         for (var slot = 0; slot < Goal.Slots.Length; slot++) none = On(none, slot, New($"i-{slot}"));
-        Assert.Equal("every instance is of its launch template's newest version\n", RefreshPlan.Of(none, Goal, Make.Quick).ToString());
+        Assert.Equal("every instance uses its launch template's newest version\n", RefreshPlan.Of(none, Goal, Make.Quick).ToString());
     }
 
     [Fact]

@@ -2,7 +2,7 @@ using Quorum.Rollout;
 
 namespace Quorum.Tests.Rollout;
 
-/// <summary>The first master-eligible slot is back, with the roles that its configuration gave it.</summary>
+/// <summary>Tests what a roll does when the first restarted master-eligible slot rejoins with different roles than planned.</summary>
 public sealed class ReportedRolesTests
 {
     private const SlotRoles DataOnly = SlotRoles.Hot | SlotRoles.Content;
@@ -13,12 +13,12 @@ public sealed class ReportedRolesTests
     [InlineData(DataOnly, "a data node that is not master-eligible")]
     [InlineData(SlotRoles.None, "a node without data that is not master-eligible")]
     [InlineData(SlotRoles.Master, "a node without data that is master-eligible")]
-    [InlineData(SlotRoles.All | SlotRoles.VotingOnly, "a data node that only votes")]
+    [InlineData(SlotRoles.All | SlotRoles.VotingOnly, "a data node that is voting-only")]
     public void Slot_BackWithOtherRoles_HaltsThere(SlotRoles roles, string words)
     {
         var decision = Decider.Decide(BackAs(roles), Goal, Make.Quick);
         Assert.Equal((DecisionKind.Halt, B1, "planned-roles"), (decision.Kind, decision.Slots, decision.Why?.Name));
-        Assert.Equal($"es-b1 came back as {words}, but is planned as a data node that is master-eligible", decision.Why!.Text);
+        Assert.Equal($"es-b1 came back as {words}, but should be a data node that is master-eligible", decision.Why!.Text);
     }
 
     [Fact]
@@ -33,7 +33,8 @@ public sealed class ReportedRolesTests
         Assert.Equal(DecisionKind.CloseSet, Decider.Decide(back, Goal, Make.Quick).Kind);
     }
 
-    // It stays in the voting configuration and cannot vote: stopping either of the others would leave no master.
+    // A node that lost the master role stays in the voting configuration, but cannot vote. Stopping either of the other two voters would
+    // leave the cluster without a master.
     [Fact]
     public void NextRoll_AVoterLostItsRole_BeginsWithThatSlot()
     {

@@ -11,7 +11,8 @@ public sealed class ReshapePlanTests
         ["the data just fits"] = (new Reshaped("*1:md *2:d>").Shard("a1 b1 c1", 45).Shard("a2 b2 c2", 40), null),
         ["the data does not fit"] = (
             new Reshaped("*1:md *2:d>").Shard("a1 b1 c1", 45).Shard("a2 b2 c2", 41),
-            "tier data_content holds 258 GiB, but only 255 GiB would fit (below the low watermark: 85 GiB in a, 85 GiB in b, 85 GiB in c)"),
+            "tier data_content holds 258 GiB, but only 255 GiB would fit "
+                + "(capacity below the low watermark: 85 GiB in a, 85 GiB in b, 85 GiB in c)"),
         ["the room is in other zones"] = (
             new Reshaped("*1:md a2:d> b2:d c2:d").Shard("a1 b1 c1", 50).Shard("a2 b2 c2", 50), "holds 300 GiB, but only 285 GiB would fit"),
         ["the room is in another tier"] = (
@@ -19,33 +20,37 @@ public sealed class ReshapePlanTests
             "tier data_content and data_hot holds 300 GiB"),
         ["new slots bring the room"] = (new Reshaped("*1:md *2:d> *3:>d").Shard("a1 b1 c1", 50).Shard("a2 b2 c2", 50), null),
         ["a full tier loses nothing"] = (new Reshaped("*1:mh *2:h> *3:w").Shard("a3 b3 c3", 90, SlotRoles.Warm), null),
-        ["a shard fits no disk"] = (new Reshaped("*1:md *2:d>").Shard("a2 b2", 90), "[logs][0] has 90 GiB, but no disk"),
-        ["one zone is left"] = (new Reshaped("*0:m a1:d a2:d b1:d>").Shard("a1 b1"), "would have nodes in 1 zone, with places for 1"),
+        ["a shard fits no disk"] = (new Reshaped("*1:md *2:d>").Shard("a2 b2", 90), "[logs][0] is 90 GiB, but no disk"),
+        ["one zone is left"] = (
+            new Reshaped("*0:m a1:d a2:d b1:d>").Shard("a1 b1"), "would have nodes in 1 zone, where zone awareness allows only 1"),
         ["too many replicas"] = (
-            new Reshaped("*1:md *2:d>").Shard("a1 b1 c1 a2"), "each shard of logs has 4 copies, but tier data_content would have 3 nodes"),
+            new Reshaped("*1:md *2:d>").Shard("a1 b1 c1 a2"),
+            "each shard of logs has 4 copies, but tier data_content would have only 3 nodes"),
         ["replicas follow the nodes"] = (new Reshaped("*1:md *2:d>").Shard("a1 b1 c1 a2 b2 c2", 80, least: 1), null),
-        ["people have closed the rest"] = (new Reshaped("*1:md *2:d>").Shard("a2 c2").Filter("a1,b*"), "would have 1 node"),
+        ["people have closed the rest"] = (new Reshaped("*1:md *2:d>").Shard("a2 c2").Filter("a1,b*"), "would have only 1 node"),
         ["an index must stay on the leaving slots"] = (
-            Filtered("include._name=*2"), "the copies of logs could not all move: index.routing.allocation.include._name=*2 leaves"),
-        ["an index may only be in one zone that stays"] = (Filtered("exclude._name=b1,c1"), "leaves places for 1 of each shard's 2 copies"),
+            Filtered("include._name=*2"),
+            "some shard copies of logs would have no node to move to: index.routing.allocation.include._name=*2 leaves"),
+        ["an index may only be in one zone that stays"] = (
+            Filtered("exclude._name=b1,c1"), "leaves room for only 1 of each shard's 2 copies"),
         ["an index's filter leaves two zones"] = (Filtered("exclude._name=c1"), null),
-        ["one copy for each node"] = (Limited(1), "total_shards_per_node=1 leaves places for 3 of 4 copies"),
+        ["one copy for each node"] = (Limited(1), "total_shards_per_node=1 leaves room for only 3 of 4 copies"),
         ["two copies for each node"] = (Limited(2), null),
         ["the cluster limits the copies of a node"] = (
-            Limited(null).With(seen => seen with { MostPerNode = 1 }), "has 4 copies, but cluster.routing.allocation.total_shards"),
+            Limited(null).With(seen => seen with { MostPerNode = 1 }), "has 4 shard copies, but cluster.routing.allocation.total_shards"),
         ["an index loses its tier"] = (
             new Reshaped("*1:mh *2:w>").Shard("a2 b2", 3, SlotRoles.Warm),
-            "tier data_warm would lose its last node, and holds 6 GiB of logs"),
+            "tier data_warm would lose its last node, but still holds 6 GiB of logs"),
         ["an empty warm tier goes"] = (new Reshaped("*1:mh *2:w>").Shard("a1 b1"), null),
         ["data nodes take a tier over"] = (new Reshaped("*1:>md *2:mw>").Shard("a2 b2", 3, SlotRoles.Warm), null),
         ["no place on the way"] = (
             new Reshaped("*1:md>mh *2:w").Shard("a1 b1 c1").Shard("a1 b2", 1, SlotRoles.Warm), "while a1 is drained to change its roles"),
         ["two groups swap their tiers"] = (new Reshaped("*0:m *1:h>w *2:w>h").Shard("a1 b1").Shard("a2 b2", 1, SlotRoles.Warm), null),
-        ["two masters are left"] = (new("a1:md b1:md c1:md>d"), "2 masters would be left without c1"),
+        ["two masters are left"] = (new("a1:md b1:md c1:md>d"), "without c1, only 2 masters would be left"),
         ["two masters are accepted"] = (new("a1:md b1:md c1:md>d") { Policy = new() { SkipRules = ["ha-cluster"] } }, null),
-        ["a new version, and slots leave"] = (new("*1:md *2:d>", "8.18.1"), "from 8.17.2 to 8.18.1 while slots leave"),
+        ["a new version, and slots leave"] = (new("*1:md *2:d>", "8.18.1"), "from 8.17.2 to 8.18.1 and remove slots"),
         ["a new version, and slots come"] = (new("*1:md *2:>d", "8.18.1"), null),
-        ["a new version, and roles change"] = (new("*0:m *1:md>d", "8.18.1"), "from 8.17.2 to 8.18.1 while slots leave or change"),
+        ["a new version, and roles change"] = (new("*0:m *1:md>d", "8.18.1"), "from 8.17.2 to 8.18.1 and remove slots or change"),
         ["a new version, and the leaving slot is down"] = (new Reshaped("*1:md a2:d>", "8.18.1").Down("a2"), null),
         ["the version is not known"] = (new("*1:md *2:d>", ""), null),
         ["there never was a hot tier"] = (new("*1:mw *2:w>"), null),
@@ -106,7 +111,7 @@ public sealed class ReshapePlanTests
                 "start a0, b0, c0",
                 "take a1 out of the voting configuration",
                 "restart a1 with its new roles",
-                "drain a2, b1: 3 copies, 8 GiB (last time 20 GiB took 9 min)",
+                "drain a2, b1: 3 shard copies, 8 GiB (last time 20 GiB took 9 min)",
                 "stop a2",
                 "take b1 out of the voting configuration",
                 "stop b1",

@@ -3,7 +3,9 @@ using Quorum.Rollout.Reshaping;
 
 namespace Quorum.Tests.Rollout;
 
-/// <summary>Which slots a roll within a reshaping has, and which of them keep their revision (in brackets).</summary>
+/// <summary>
+/// Tests which slots a roll includes while the cluster is being reshaped. A slot in parentheses keeps its task definition revision.
+/// </summary>
 public sealed class ReshapeRollTests
 {
     private static readonly Reshaped Shrinks = new("*1:md a2:d> a3:>d"), Changes = new("*1:md a2:d>md"), Empties = new("*1:md a2:md>m");

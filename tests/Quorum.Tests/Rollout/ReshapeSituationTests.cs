@@ -3,7 +3,7 @@ using Quorum.Rollout.Reshaping;
 
 namespace Quorum.Tests.Rollout;
 
-/// <summary>Situations of a reshaping, and what is decided in each.</summary>
+/// <summary>A table of situations that occur while a cluster is being reshaped, with the expected decision for each.</summary>
 public sealed class ReshapeSituationTests
 {
     private const string OursA1 = "a1,a1.by-quorum", OursA2 = "a2,a2.by-quorum";
@@ -139,7 +139,8 @@ public sealed class ReshapeSituationTests
         Assert.Equal(stays ? null : ReshapeKind.EndDrain, cleaning?.Kind);
     }
 
-    /// <param name="looks">At each look, the slots of a shard's copies, and after <c>&gt;</c> where the first moves to.</param>
+    /// <param name="looks">One entry for each poll: the slots that hold the shard's copies, optionally followed by <c>&gt;</c> and the slot
+    /// that the first copy is moving to.</param>
     [Theory]
     [InlineData(true, "a2 b2>c2")]
     [InlineData(true, "a1 b2", "b2 a2>c2")]
@@ -164,7 +165,7 @@ public sealed class ReshapeSituationTests
 
         var finding = ReshapeRules.Check(cluster.View, cluster.Slots("c1"));
 
-        Assert.Contains("3 voters, and 2 masters besides c1", finding?.Text);
+        Assert.Contains("3 voting nodes, and would have 2 master-eligible nodes without c1", finding?.Text);
     }
 
     [Fact]
@@ -213,8 +214,8 @@ public sealed class ReshapeSituationTests
     [Fact]
     public void ChangeOfRoles_SlotIsInUseAgainAtItsStop_Halts()
     {
-        Assert.Contains("a1 votes again", Against(Dedicates)?.Text);
-        Assert.Contains("a1 holds copies again", Against(LosesData.Shard("a1 b1"))?.Text);
+        Assert.Contains("a1 is in the voting configuration again", Against(Dedicates)?.Text);
+        Assert.Contains("a1 holds shard copies again", Against(LosesData.Shard("a1 b1"))?.Text);
         Assert.Null(Against(LosesData.Shard("a2 b1")));
 
         static Finding? Against(Reshaped cluster) =>

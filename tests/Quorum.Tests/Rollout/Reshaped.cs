@@ -5,8 +5,9 @@ using Quorum.Rollout.Reshaping;
 namespace Quorum.Tests.Rollout;
 
 /// <summary>
-/// A green cluster on its way to another shape. <c>a1:md>d</c> is a slot in zone a that is master and data, and is declared as data;
-/// <c>a2:d></c> leaves, <c>a3:>w</c> is new. Roles: master, data, hot (with content), warm. Each disk has 100 GiB.
+/// A green test cluster whose slots or roles are being changed. Each slot is written as <c>name:current roles>declared roles</c>. The roles
+/// are m (master), d (data), h (hot and content) and w (warm). For example, <c>a1:md>d</c> is a slot in zone a that loses its master role,
+/// <c>a2:d></c> is being removed, and <c>a3:>w</c> is new. Each disk has 100 GiB.
 /// </summary>
 internal sealed record Reshaped
 {
@@ -14,7 +15,7 @@ internal sealed record Reshaped
 
     private static readonly ElasticsearchVersion Running = ElasticsearchVersion.Parse("8.17.2");
 
-    /// <param name="text">A slot that begins with <c>*</c> is in each of three zones.</param>
+    /// <param name="text">The slots, separated by spaces. A leading <c>*</c> creates the slot in each of the three zones.</param>
     public Reshaped(string text, string version = "8.17.2")
     {
         var slots = text.Split(' ').SelectMany(slot => slot[0] == '*' ? "abc".Select(zone => zone + slot[1..]) : [slot])
@@ -72,7 +73,7 @@ internal sealed record Reshaped
 
     public Reshaped With(Func<ClusterSnapshot, ClusterSnapshot> change) => this with { Cluster = change(Cluster) };
 
-    /// <param name="on">The slots of its copies; <c>-</c> is an unassigned one.</param>
+    /// <param name="on">The slots that hold the shard's copies. A <c>-</c> means an unassigned copy.</param>
     public Reshaped Shard(string on, long gib = 1, SlotRoles tier = SlotRoles.Content, int? least = null, string? movesTo = null)
     {
         var copies = on.Split(' ').Select((name, number) => new CopyView(
@@ -105,7 +106,7 @@ internal sealed record Reshaped
 
     public Reshaped Stopped(string name) => Down(name).Stopping(name);
 
-    /// <summary>ECS has given up on the slot's revision.</summary>
+    /// <summary>Takes the slot down and marks its ECS deployment as failed.</summary>
     public Reshaped Failed(string name) => Down(name).Change(name, service => service with { Rollout = RolloutState.Failed });
 
     public Reshaped Crashing(string name) => Down(name).Change(name, service => service with { FailedTasks = Policy.MaxFailedTasks });

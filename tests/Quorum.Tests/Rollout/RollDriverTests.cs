@@ -69,19 +69,20 @@ public sealed class RollDriverTests
             "lock; ready; note es-b1; flush; mark n1; beat; stop es-b1; start es-b1; unmark n1; note Halted es-b1 es-b1 did not "
                 + "start with the new revision; unlock => Halted slot-failed"),
         ["too many actions"] = (One, Calm with { MaxActions = 2 }, null,
-            "lock; ready; note es-b1; flush; mark n1; beat; unmark n1; note Halted es-b1 2 actions did not reach the goal; unlock "
-                + "=> Halted too-many-actions"),
+            "lock; ready; note es-b1; flush; mark n1; beat; unmark n1; note Halted es-b1 the roll has not finished after 2 actions, "
+                + "which is its limit; unlock => Halted too-many-actions"),
         ["marks that do not appear"] = (One, Impatient, At("read Elasticsearch", Unmarked),
             "lock; ready; note es-b1; flush; mark n1; wait 0.5 s; mark n1; wait 0.5 s; mark n1; wait 0.5 s; mark n1; wait 0.5 s; "
                 + "mark n1; wait 0.5 s; mark n1; wait 0.5 s; mark n1; wait 0.6 s; mark n1; note Halted es-b1 "
                 + "this step had no effect after 3 s of retries: "
-                + "keep copies of es-b1 from being rebuilt elsewhere (restart records); unlock => Halted no-effect"),
+                + "keep the shard copies on es-b1 from being rebuilt elsewhere (restart records); unlock => Halted no-effect"),
         ["the machine stood still"] = (One, Calm, Once("decide Stop", c => c.Now += TimeSpan.FromSeconds(31)),
-            "lock; ready; note es-b1; flush; mark n1; beat; trouble: 31 s passed between the decision and its call: looking again; "
+            "lock; ready; note es-b1; flush; mark n1; beat; trouble: "
+                + "the cluster was last checked 31 s ago, so the roll checks it again first; "
                 + "wait 0.5 s; beat; stop es-b1; start es-b1; unmark n1; note 1 done in 32 s; note Completed 1 done in 32 s; unlock => "
                 + "Completed"),
         ["lock held by somebody alive"] = (One, Calm, At("lock", LostLock),
-            "lock; wait 5 s; lock; unlock => other is changing q: its last sign of life is 0 s old"),
+            "lock; wait 5 s; lock; unlock => other is changing q: that run's last heartbeat was 0 s ago"),
         ["lock held by somebody dead"] = (One, Calm,
             Once("lock", c => c.Holder = new(false, "other", c.Now)) + At("wait", c => c.Holder = null), $"lock; wait 5 s; lock; {Rolled}"),
         ["lock lost before the stop"] = (One, Calm, At("flush", LostLock),
@@ -111,8 +112,9 @@ public sealed class RollDriverTests
             "lock; wait 0.5 s; ready; note es-b1; flush; mark n1; beat; stop es-b1; beat; note es-b1; end es-b1-0; start es-b1; "
                 + "unmark n1; note 1 done in 0 s; note Completed 1 done in 0 s; unlock => Completed"),
         ["lock asked for too long"] = (One, Calm, Once("beat", c => c.Now += TimeSpan.FromSeconds(50)),
-            "lock; ready; note es-b1; flush; mark n1; beat 2 times; trouble: 50 s passed between the decision and its call: "
-                + "looking again; wait 0.5 s; beat; stop es-b1; start es-b1; unmark n1; note 1 done in 51 s; note Completed 1 done in 51 "
+            "lock; ready; note es-b1; flush; mark n1; beat 2 times; trouble: "
+                + "the cluster was last checked 50 s ago, so the roll checks it again first; "
+                + "wait 0.5 s; beat; stop es-b1; start es-b1; unmark n1; note 1 done in 51 s; note Completed 1 done in 51 "
                 + "s; unlock => Completed"),
         ["mark throttled once"] = (One, Calm, Once("mark", Throttled),
             "lock; ready; note es-b1; flush; mark n1; trouble: throttled; wait 0.5 s; flush; mark n1; beat; stop es-b1; start "
@@ -152,8 +154,8 @@ public sealed class RollDriverTests
         ["no instance comes"] = (Refresh, Calm with { InstanceBudget = TimeSpan.FromSeconds(2) },
             After("end", At("read ECS", WithoutInstance)),
             "lock; ready; note es-b1; flush; mark n1; beat; stop es-b1; beat; note es-b1; end es-b1-0; wait 0.5 s 5 times; start "
-                + "es-b1; unmark n1; note Halted es-b1 es-b1 has no instance of version 2 of lt yet in the place of es-b1-0: none is "
-                + "starting or running (limit 2 s); unlock => Halted instance-late"),
+                + "es-b1; unmark n1; note Halted es-b1 es-b1 is still waiting for a new instance to replace es-b1-0: no instance is "
+                + "starting or running (launch template: version 2 of lt; time limit 2 s); unlock => Halted instance-late"),
         ["too old to come back"] = (One, Calm, At("read the record", A1TurnedBack) + At("read ECS", OldAmongNew),
             "lock; wait 10 s; wait 5 s; beat; stop es-b1; start es-b1; note Halted es-b1 would join with Elasticsearch 8.17.2, but "
                 + "every node of the cluster runs a newer version and refuses it: the rollback cannot finish; unlock => Halted old-among-new"),
@@ -170,7 +172,8 @@ public sealed class RollDriverTests
         ["its instance is lost after the start"] = (One, Calm with { JoinBudget = TimeSpan.FromSeconds(1) },
             After("start", At("read ECS", LostInstance)),
             "lock; ready; note es-b1; flush; mark n1; beat; stop es-b1; start es-b1; wait 0.5 s 3 times; unmark n1; note Halted "
-                + "es-b1 es-b1 cannot start: no ACTIVE container instance carries its attribute; unlock => Halted instance-lost"),
+                + "es-b1 es-b1 cannot start: ECS has no ACTIVE container instance with this slot's attribute; "
+                + "unlock => Halted instance-lost"),
         ["ECS unread after the choice"] = (One, Impatient, After("note", At("read ECS", Refused)),
             "lock; ready; note es-b1; flush; mark n1; wait 0.5 s 6 times; wait 0.6 s; unmark n1; note Halted es-b1 ECS cannot be "
                 + "read: no right; unlock => Halted ecs-unreadable"),
@@ -184,7 +187,7 @@ public sealed class RollDriverTests
         ["a slot of the set has not joined yet"] = (Two, Impatient, At("read the record", OneOfZoneBJoins),
             "lock; ready; flush; mark n2; wait 0.5 s 6 times; wait 0.6 s; unmark n2; note Halted es-b1, es-b2 of unknown nodes "
                 + "this step had no effect after 3 s of retries: "
-                + "keep copies of es-b1, es-b2 from being rebuilt elsewhere (restart records); unlock => Halted no-effect"),
+                + "keep the shard copies on es-b1, es-b2 from being rebuilt elsewhere (restart records); unlock => Halted no-effect"),
         ["instance not ended once"] = (Refresh, Calm, Once("end", Throttled),
             "lock; ready; note es-b1; flush; mark n1; beat; stop es-b1; beat; note es-b1; end es-b1-0; trouble: throttled; wait "
                 + "0.5 s; beat; note es-b1; end es-b1-0; start es-b1; unmark n1; note 1 done in 1 s; note Completed 1 done in 1 s; "
@@ -208,12 +211,14 @@ public sealed class RollDriverTests
                 + "unmark n1; note 1 done in 1 s; note Completed 1 done in 1 s; unlock => Completed"),
         ["the machine stood still before the instance ended"] = (Refresh, Calm,
             Once("decide Replace", c => c.Now += TimeSpan.FromSeconds(31)),
-            "lock; ready; note es-b1; flush; mark n1; beat; stop es-b1; beat; note es-b1; trouble: 31 s passed between the "
-                + "decision and its call: looking again; wait 0.5 s; beat; note es-b1; end es-b1-0; start es-b1; unmark n1; note 1 done "
+            "lock; ready; note es-b1; flush; mark n1; beat; stop es-b1; beat; note es-b1; trouble: "
+                + "the cluster was last checked 31 s ago, so the roll checks it again first; "
+                + "wait 0.5 s; beat; note es-b1; end es-b1-0; start es-b1; unmark n1; note 1 done "
                 + "in 32 s; note Completed 1 done in 32 s; unlock => Completed"),
         ["the machine stood still for half the life of a lock"] = (One, ShortLock,
             Once("decide Stop", c => c.Now += TimeSpan.FromSeconds(16)),
-            "lock; ready; note es-b1; flush; mark n1; beat; trouble: 16 s passed between the decision and its call: looking again; "
+            "lock; ready; note es-b1; flush; mark n1; beat; trouble: "
+                + "the cluster was last checked 16 s ago, so the roll checks it again first; "
                 + "wait 0.5 s; beat; stop es-b1; start es-b1; unmark n1; note 1 done in 17 s; note Completed 1 done in 17 s; unlock => "
                 + "Completed"),
         ["a snapshot begins while it gets ready"] = (One, Impatient, At("ready", Snapshot(1)),
@@ -237,18 +242,18 @@ public sealed class RollDriverTests
             "lock; ready; note es-b1; flush; mark n1; wait 0.5 s; mark n1; wait 0.5 s; mark n1; wait 0.5 s; mark n1; wait 0.5 s; "
                 + "mark n1; wait 0.5 s; flush; mark n1; wait 0.5 s; mark n1; wait 0.6 s; mark n1; note Halted es-b1 "
                 + "this step had no effect after 3 s of retries: "
-                + "keep copies of es-b1 from being rebuilt elsewhere (restart records); unlock => Halted no-effect"),
+                + "keep the shard copies on es-b1 from being rebuilt elsewhere (restart records); unlock => Halted no-effect"),
         ["marks that do not appear after a wait"] = (One, Impatient,
             Once("lock", Snapshot(1)) + At("wait 0.86 s", Snapshot(0)) + At("read Elasticsearch", Unmarked),
             "lock; wait 0.5 s 6 times; wait 0.6 s; wait 0.72 s; wait 0.86 s; ready; note es-b1; flush; mark n1; wait 0.5 s; mark "
                 + "n1; wait 0.5 s; mark n1; wait 0.5 s; mark n1; wait 0.5 s; mark n1; wait 0.5 s; mark n1; wait 0.5 s; mark n1; wait 0.6 "
                 + "s; mark n1; note Halted es-b1 "
                 + "this step had no effect after 3 s of retries: "
-                + "keep copies of es-b1 from being rebuilt elsewhere (restart records); unlock => Halted no-effect"),
+                + "keep the shard copies on es-b1 from being rebuilt elsewhere (restart records); unlock => Halted no-effect"),
         ["somebody else deploys"] = (One, Calm,
             At("start", c => c.Seen = c.Seen with { Ecs = c.Seen.Ecs.With(0, s => s with { TaskDefinition = "x:9" }) }),
             "lock; ready; note es-b1; flush; mark n1; beat; stop es-b1; start es-b1; unmark n1; note Superseded somebody else set "
-                + "es-a1 to x:9, this roll wants q-es-a1:1; unlock => Superseded other-revision"),
+                + "es-a1 to x:9, but this roll deploys q-es-a1:1; unlock => Superseded other-revision"),
         ["somebody else stops another slot"] = (Next, Calm, At("start es-b1", c => Away(c, 2, s => s with { Desired = 0 })),
             "lock; ready; note es-b1; flush; mark n1; beat; stop es-b1; start es-b1; note es-b1, es-c1; start es-c1; unmark n1; "
                 + "note 1 done in 0 s; note es-a1 1 done in 0 s; mark n0; beat; stop es-a1; start es-a1; unmark n0; note 2 done in 0 s; "
@@ -339,7 +344,7 @@ public sealed class RollDriverTests
         var cluster = new ObedientCluster(One);
         cluster.Before = call => At("flush", Throttled)(cluster, call);
         Assert.Equal(RollEnd.Completed, cluster.Roll(Calm).End);
-        Assert.Equal(["flush", "trouble: going on without a flush: throttled"], cluster.Told.Where(call => call.Contains("flush")));
+        Assert.Equal(["flush", "trouble: continuing without a flush: throttled"], cluster.Told.Where(call => call.Contains("flush")));
     }
 
     [Theory]
@@ -380,7 +385,7 @@ public sealed class RollDriverTests
             if (call == "stop es-b1") cancel.Cancel();
         };
         var cancelled = Assert.Throws<RollCancelledException>(() => cluster.Roll(Calm, cancellation: cancel.Token));
-        Assert.Equal("cancelled between two steps: down: es-b1; with a restart record: es-b1", cancelled.Message);
+        Assert.Equal("cancelled between two steps: down: es-b1; marked for restart in Elasticsearch: es-b1", cancelled.Message);
         Assert.Equal(["stop es-b1", "unlock"], cluster.Told.TakeLast(2));
         cancelled = Assert.Throws<RollCancelledException>(() => new ObedientCluster(One).Roll(Calm, cancellation: cancel.Token));
         Assert.Equal("cancelled before anything was done", cancelled.Message);

@@ -70,27 +70,28 @@ public sealed class RuleTests
     [
         ("green", A2, c => c, ""),
         ("green", A2, c => c with { Relocating = 2 }, ""),
-        ("green", A2, c => c with { Initializing = 1 }, "1 copy init"),
-        ("green", A2, c => c with { InFlightFetches = 1 }, "what they hold of 1 shard"),
+        ("green", A2, c => c with { Initializing = 1 }, "1 shard copy init"),
+        ("green", A2, c => c with { InFlightFetches = 1 }, "which nodes have data for 1 shard"),
         ("green", A2, c => c with { Health = HealthStatus.Red, Shards = [Shard(1, (-1, CopyState.Unassigned, false)), Unreplicated(1)] },
             "red, shard [logs][7] has no started primary"),
         ("green", A2, c => c with { Health = HealthStatus.Yellow, Shards = [Started(1, 0, 2), Unreplicated(1)] }, "shard [logs][0] has"),
         ("green", A2, c => c with { Health = HealthStatus.Yellow }, "health is yellow"),
         ("green", A2, c => c with { Health = HealthStatus.Red, Shards = [Unreplicated(1), Shard(1, (-1, CopyState.Unassigned, false))] },
             "shard [logs][7] has no started primary"),
-        ("green", A2, c => c with { Health = HealthStatus.Yellow, Shards = [Unreplicated(ClusterSnapshot.Foreign)] }, "a node could take"),
+        ("green", A2, c => c with { Health = HealthStatus.Yellow, Shards = [Unreplicated(ClusterSnapshot.Foreign)] },
+            "has an unassigned copy"),
         ("green", SlotSet.Empty, c => c with { Health = HealthStatus.Yellow }, "cluster health is yellow"),
 
         ("copy-outside-set", A2, c => c with { Shards = [Started(1, 1, 3)] }, ""),
         ("copy-outside-set", SlotSet.Of(0, 1), c => c with { Shards = [Started(1, 0, 1)] },
-            "[logs][7] has no started copy outside the set: it is on es-a1, es-a2"),
+            "[logs][7] has no started copy outside the slots that would restart: it is on es-a1, es-a2"),
         ("copy-outside-set", A2, c => c with { Shards = [Started(1, 1)] }, "[logs][7]"),
         ("copy-outside-set", A2, c => c with { Shards = [Shard(1, (-1, CopyState.Unassigned, false))] }, ""),
         ("copy-outside-set", A2, c => c with { Shards = [Beside(CopyState.Started, inSync: false)] }, "[logs][7]"),
         ("copy-outside-set", A2, c => c with { Shards = [Beside(CopyState.Initializing)] }, "[logs][7]"),
         ("copy-outside-set", A2, c => c with { Shards = [Moving(1, (1, 1), (3, 5))] }, ""),
         ("copy-outside-set", A2, c => c with { Shards = [Moving(1, (3, 3), (5, 1))] }, ""),
-        ("copy-outside-set", A2, c => c with { Shards = [Moving(1, (3, 1))] }, "has no started copy outside the set"),
+        ("copy-outside-set", A2, c => c with { Shards = [Moving(1, (3, 1))] }, "has no started copy outside the slots that would restart"),
         ("copy-outside-set", SlotSet.Of(0, 1), c => c with { Shards = [Moving(1, (0, 5), (3, 1))] },
             "is moving from es-a1 to es-c2, from es-b2 to es-a2"),
         ("copy-outside-set", A2, c => c with { Shards = [Beside(CopyState.Relocating)] }, "[logs][7] is moving"),
@@ -102,12 +103,13 @@ public sealed class RuleTests
         ("zero-replicas", A2, c => c with { Shards = [Started(1, ClusterSnapshot.Foreign)] }, ""),
         ("zero-replicas", A2, c => c with { Shards = [Moving(1, (ClusterSnapshot.Foreign, 1))] }, "has no replica"),
 
-        ("wait-for-active-shards", A2, c => c with { Shards = [Started(2, 1, 3)] }, "would keep 1 started copy, its index demands 2"),
+        ("wait-for-active-shards", A2, c => c with { Shards = [Started(2, 1, 3)] },
+            "would have 1 started copy during the restart, but its index requires 2"),
         ("wait-for-active-shards", A2, c => c with { Shards = [Started(2, 1, 3, 5)] }, ""),
         ("wait-for-active-shards", A2, c => c with { Shards = [Started(2, 1, 3, ClusterSnapshot.Foreign)] }, ""),
         ("wait-for-active-shards", A2, c => c with { Shards = [Started(3, 3, 5)] }, ""),
         ("wait-for-active-shards", A2, c => c with { Shards = [Started(1, 1)] }, ""),
-        ("wait-for-active-shards", A2, c => c with { Shards = [Moving(2, (3, 3), (5, 1))] }, "would keep 1 started copy"),
+        ("wait-for-active-shards", A2, c => c with { Shards = [Moving(2, (3, 3), (5, 1))] }, "would have 1 started copy"),
         ("wait-for-active-shards", A2, c => c with { Shards = [Moving(2, (3, 3), (1, 5))] }, "is moving from es-a2 to es-c2"),
 
         ("disk-low-watermark", A2, c => Node(c, n => n with { DiskUsed = 0.871 }), "es-c1 is 87.1 % full, the low watermark is 85 %"),
@@ -123,10 +125,10 @@ public sealed class RuleTests
         ("voters-under-half", SlotSet.Of(0), c => c, ""),
         ("voters-under-half", A2, c => c with { Joined = c.Joined - SlotSet.Of(2) }, ""),
         ("voters-under-half", SlotSet.Of(0), c => c with { Joined = c.Joined - SlotSet.Of(2) },
-            "2 of 3 voters would be down, half or more (es-a1"),
+            "2 of 3 voters would be down (es-a1 among them), which leaves no majority"),
         ("voters-under-half", SlotSet.Of(0), c => c with { Joined = c.Joined - SlotSet.Of(2), ForeignVoters = 1 }, "2 of 4 voters"),
         ("voters-under-half", SlotSet.Of(0), c => c with { AbsentVoters = 1 }, "2 of 4 voters"),
-        ("voters-under-half", SlotSet.Of(0), c => c with { Voters = SlotSet.Of(2, 4), ForeignVoters = 1 }, "has 2 of 3 voters"),
+        ("voters-under-half", SlotSet.Of(0), c => c with { Voters = SlotSet.Of(2, 4), ForeignVoters = 1 }, "has only 2 of 3 voters"),
         ("voters-under-half", SlotSet.Of(0), c => c with { Joined = c.Joined - SlotSet.Of(4), Voters = SlotSet.Of(2) }, ""),
 
         ("no-snapshot-running", A2, c => c with { SnapshotsInFlight = 1 }, "1 snapshot"),
@@ -140,7 +142,7 @@ public sealed class RuleTests
         ("no-ilm-shrink", A2, c => c with { Shrinking = ["logs"], Shards = [Started(1, 3, 5)] }, ""),
         ("no-ilm-shrink", A2, c => c with { Shrinking = ["others"] }, ""),
         ("no-ilm-shrink", A2, c => c, ""),
-        ("pending-tasks", A2, c => c with { PendingTasks = 21 }, "21 pending tasks, more than 20"),
+        ("pending-tasks", A2, c => c with { PendingTasks = 21 }, "21 pending tasks, more than the limit of 20"),
         ("pending-tasks", A2, c => c with { PendingTasks = 20 }, ""),
 
         ("no-leftovers", A2, c => c, ""),
@@ -153,7 +155,7 @@ public sealed class RuleTests
         ("no-leftovers", A2, c => c with { StuckSettings = ["cluster.routing.allocation.include._name=es-a*,es-b*"] }, "to es-c1, es-c2"),
         ("no-leftovers", A2, c => c with { VotingExclusions = ["old-node"] }, "old-node"),
         ("no-leftovers", A2, c => c with { ShutdownRecords = [new("n3", 3, "RESTART", "by Ann")] },
-            "es-b2 has a shutdown record of somebody else: \"by Ann"),
+            "es-b2 has a shutdown record that somebody else created: \"by Ann"),
         ("no-leftovers", A2, c => c with { ShutdownRecords = [new("n3", 3, "RESTART", "quorum:20260101-000000-0001")] }, ""),
     ];
 
@@ -215,7 +217,7 @@ public sealed class RuleTests
                 c => Upgraded(c, 0, 1, 2, 3) with { Health = HealthStatus.Yellow, Shards = [Unreplicated(1)] },
                 Make.Goal(3, 2, version: "8.18.0")),
             "green",
-            "a node could take");
+            "has an unassigned copy");
 
     [Theory]
     [InlineData(SlotRoles.Hot, SlotRoles.Warm, "")]
@@ -257,7 +259,7 @@ public sealed class RuleTests
     public void Green_SlotWhereACopyFailed_MayRestartUnlessKeepsShardsIsSwitchedOff()
     {
         Passes(Ask("green", SlotSet.Of(3), WithFailedCopies));
-        Blocks(Ask("green", SlotSet.Of(3), WithFailedCopies, policy: Skipping("keeps-shards")), "green", "has given up a copy");
+        Blocks(Ask("green", SlotSet.Of(3), WithFailedCopies, policy: Skipping("keeps-shards")), "green", "stopped retrying a copy");
     }
 
     [Fact]
@@ -281,7 +283,7 @@ public sealed class RuleTests
 
         var answer = Ask("keeps-shards", A2, WithFailedCopies, goal, record: r => r.Open(SlotSet.Of(3)) with { Direction = way });
 
-        Assert.Equal(("keeps-shards", offers), (answer.Name, answer.WayOut.Contains("or go back", StringComparison.Ordinal)));
+        Assert.Equal(("keeps-shards", offers), (answer.Name, answer.WayOut.Contains("or roll back", StringComparison.Ordinal)));
     }
 
     [Theory]

@@ -109,7 +109,7 @@ public sealed class ImagePusherTests
         var result = await Push(Passing[trouble], FakeEngine.Messages(Done));
 
         Assert.Equal((Digest, 2), (result.Digest, result.Attempts));
-        Assert.Single(seen, progress => progress is { Item: "push", State: "again" });
+        Assert.Single(seen, progress => progress is { Item: "push", State: "retrying" });
         Assert.Equal(trouble == "login expired" ? 2 : 1, ecr.Logins);
     }
 

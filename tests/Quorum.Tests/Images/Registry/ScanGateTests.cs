@@ -84,7 +84,7 @@ public sealed class ScanGateTests
         clock.Now += TimeSpan.FromDays(1);
 
         Assert.Contains(
-            "its exception ended",
+            "its exception expired",
             (await Assert.ThrowsAsync<StageException>(() => Run(_ => Answer(ScanStatus.COMPLETE, ("CVE-9", "CRITICAL")), policy))).Message);
     }
 

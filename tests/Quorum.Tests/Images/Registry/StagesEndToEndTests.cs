@@ -200,6 +200,6 @@ public sealed class StagesEndToEndTests : IAsyncDisposable
         Assert.Contains("8.17.2 → 8.16.6", error.Message);
         using var allowed = new StageContext(older with { AllowVersions = ["downgrade"] }, SystemClock.Instance);
         var (outcome, _) = await new BuildImageCommand().RunOnAsync(allowed, Progress, cancellation: Cancellation);
-        Assert.Contains(KeyValuePair.Create("upgrade", "8.17.2 → 8.16.6, allowed by name: downgrade"), outcome.Facts);
+        Assert.Contains(KeyValuePair.Create("upgrade", "8.17.2 → 8.16.6, explicitly allowed: downgrade"), outcome.Facts);
     }
 }
