@@ -11,35 +11,37 @@ using Amazon.Runtime;
 
 namespace Quorum.ApiModels;
 
-/// <summary>AWS's own description of a service, as botocore has it. The SDKs check almost none of its limits before they send.</summary>
+/// <summary>
+/// Validates requests against botocore's API model of an AWS service. The SDKs check very few of the model's limits themselves.
+/// </summary>
 internal sealed class ApiModel(JsonNode model)
 {
     private static readonly Lazy<string> Botocore = new(FindBotocore);
     private static readonly ConcurrentDictionary<string, ApiModel> Loaded = new();
 
-    /// <summary>Skips the test where botocore is not installed.</summary>
-    /// <param name="service">As botocore names it.</param>
+    /// <summary>Loads a service's model, or skips the test if botocore is not installed.</summary>
+    /// <param name="service">The service's name in botocore.</param>
     public static ApiModel Of(string service)
     {
         Assert.SkipWhen(Botocore.Value == "", "AWS's API models are not installed: python3 -m pip install botocore");
         return Loaded.GetOrAdd(service, name => new(Load(name, "service-2.json*")));
     }
 
-    /// <summary>AWS's first example of a call, with its <c>input</c> and <c>output</c>.</summary>
+    /// <summary>Returns AWS's first example of an operation, with its <c>input</c> and <c>output</c>.</summary>
     public static JsonNode Example(string service, string operation)
     {
         _ = Of(service);
         return Load(service, "examples-1.json*")["examples"]![operation]![0]!;
     }
 
-    /// <summary>A fact of the protocol, e.g. <c>targetPrefix</c>.</summary>
+    /// <summary>Returns a value from the model's protocol metadata, e.g. <c>targetPrefix</c>.</summary>
     public string Metadata(string name) => $"{model["metadata"]![name]}";
 
-    /// <summary>What AWS would refuse of a request. Values are not quoted: they may be secret.</summary>
+    /// <summary>Returns the reasons why AWS would reject a request. String values are omitted, because they may be secret.</summary>
     public IEnumerable<string> Problems(string operation, JsonNode request) => Problems(Input(operation), request, operation, true);
 
-    /// <summary>The same for one member. Whoever sends it may add required members of its own.</summary>
-    /// <param name="path">The operation and the way to the member, with dots. Lists on the way are passed through.</param>
+    /// <summary>Validates one member of a request. Required members may be missing, because the sender can still add them.</summary>
+    /// <param name="path">The operation's name and the path to the member, joined by dots. A list needs no index.</param>
     public IEnumerable<string> MemberProblems(string path, JsonNode value)
     {
         var steps = path.Split('.');
@@ -49,7 +51,7 @@ internal sealed class ApiModel(JsonNode model)
     public IEnumerable<string> Problems(AmazonWebServiceRequest request) =>
         Problems(request.GetType().Name[..^"Request".Length], Json(request)!);
 
-    /// <summary>The members of an SDK's request that are set now.</summary>
+    /// <summary>Converts an SDK request to JSON, omitting the members that are not set.</summary>
     public static JsonNode? Json(object? value) => value switch
     {
         null => null,
@@ -68,7 +70,7 @@ internal sealed class ApiModel(JsonNode model)
 
     private JsonNode? Shape(JsonNode? reference) => reference is null ? null : model["shapes"]![$"{reference["shape"]}"];
 
-    // The SDK and Pulumi each have their own capitals.
+    // Ignore case, because the SDK and Pulumi capitalize member names differently.
     private JsonNode? Member(JsonNode? shape, string name) => Shape((Shape(shape?["member"]) ?? shape)?["members"]?.AsObject()
         .FirstOrDefault(member => member.Key.Equals(name, StringComparison.OrdinalIgnoreCase)).Value);
 

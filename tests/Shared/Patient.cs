@@ -2,7 +2,9 @@ using Quorum.Elasticsearch;
 
 namespace Quorum.Testing;
 
-/// <summary>For tests on the real clock. A busy machine can exceed the product's time-outs, but only a hung test reaches these.</summary>
+/// <summary>
+/// Long timeouts for tests that use the real clock. A busy machine can exceed the product's timeouts, but only a hung test exceeds these.
+/// </summary>
 internal static class Patient
 {
     public static readonly TimeSpan Limit = TimeSpan.FromMinutes(10);

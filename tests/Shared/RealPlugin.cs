@@ -2,10 +2,10 @@ using System.Diagnostics;
 
 namespace Quorum.Testing;
 
-/// <summary>AWS's own session-manager-plugin, behind the script <c>session-plugin</c>.</summary>
+/// <summary>AWS's real session-manager-plugin, started through the wrapper script <c>session-plugin</c>.</summary>
 internal static class RealPlugin
 {
-    /// <summary>Skips the test on a machine without it.</summary>
+    /// <summary>Returns the path of the wrapper script, or skips the test if the plugin is not installed.</summary>
     public static string Require()
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "the plugin's wrapper is a shell script");
@@ -28,7 +28,7 @@ internal static class RealPlugin
         }
     }
 
-    /// <returns>Null when it has ended.</returns>
+    /// <returns>Null if the process has exited.</returns>
     public static Process? Find(int id)
     {
         try

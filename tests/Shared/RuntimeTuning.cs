@@ -5,13 +5,14 @@ internal static class RuntimeTuning
 {
     public static readonly Dictionary<string, string> Variables = new()
     {
-        // They end before profiling their own code pays.
+        // The processes exit too soon to benefit from profile-guided optimization.
         ["DOTNET_TieredPGO"] = "0",
-        // Each method that is compiled would cost several system calls.
+        // Write-xor-execute protection costs several system calls for each compiled method.
         ["DOTNET_EnableWriteXorExecute"] = "0",
         // An idle thread that spins takes its core from a process that has work.
         ["DOTNET_ThreadPool_UnfairSemaphoreSpinLimit"] = "0",
-        // A graph or a state is larger than the usual 85 KB, and every few of those would cause a full collection.
+        // Resource graphs and saved states exceed the default large object threshold of 85 KB, which causes frequent full garbage
+        // collections.
         ["DOTNET_GCLOHThreshold"] = "0x200000",
     };
 }

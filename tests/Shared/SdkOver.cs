@@ -4,7 +4,7 @@ using Amazon.S3;
 
 namespace Quorum.Testing;
 
-/// <summary>Makes the SDK's clients with a test's handler in the place of the network.</summary>
+/// <summary>Creates AWS SDK clients that send their requests to a test's handler instead of the network.</summary>
 internal sealed class SdkOver(HttpMessageHandler handler) : HttpClientFactory
 {
     public static IAmazonKeyManagementService Kms(HttpMessageHandler handler) => new AmazonKeyManagementServiceClient(

@@ -4,7 +4,7 @@ namespace Quorum.Testing;
 
 internal static class SeededCases
 {
-    /// <summary>Makes all cases follow from <see cref="SampleSeed"/>. CsCheck's own seed decides only the first one.</summary>
+    /// <summary>Derives all generated cases from <see cref="SampleSeed"/>. CsCheck's own seed determines only the first case.</summary>
     public static Gen<T> Seeded<T>(this Gen<T> cases) => new FromTheSeed<T>(cases);
 
     private sealed class FromTheSeed<T>(Gen<T> cases) : Gen<T>

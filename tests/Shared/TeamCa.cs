@@ -4,7 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Quorum.Testing;
 
-/// <summary>A company's private CA: a root, and an intermediate CA that signs.</summary>
+/// <summary>A company's private CA, consisting of a root CA and an intermediate CA that issues the certificates.</summary>
 internal sealed class TeamCa
 {
     private readonly DateTimeOffset _from;
@@ -23,8 +23,9 @@ internal sealed class TeamCa
 
     public string Root { get; }
 
-    /// <returns>Root, intermediate CA, key and certificate: not the order in which a server sends them.</returns>
-    /// <param name="begins">Null for one that has been valid as long as its CA, and whose days count from now.</param>
+    /// <returns>The root CA, intermediate CA, key and certificate. This differs from the order in which a server sends them.</returns>
+    /// <param name="begins">The start of the validity period. If null, the period starts with the CA's, and <c>days</c> counts from
+    /// now.</param>
     public string[] Issue(IEnumerable<string> hosts, int days = 90, DateTimeOffset? begins = null)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);

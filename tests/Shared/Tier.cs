@@ -1,24 +1,24 @@
 namespace Quorum.Testing;
 
-/// <summary>The trait that says which job plays a test. A test without it belongs to <c>./build.sh Test</c>.</summary>
+/// <summary>The trait that selects which job runs a test. <c>./build.sh Test</c> runs the tests without this trait.</summary>
 internal static class Tier
 {
     public const string Name = "Tier";
 
     public const string Test = "Test";
 
-    /// <summary>Each commit plays a share of these, and the scheduled run plays all.</summary>
+    /// <summary>CI runs a sample of this tier's tests for each commit, and the scheduled workflow runs all of them.</summary>
     public const string Ci = "Ci";
 
-    /// <summary>A trait of its own, which puts a test of <see cref="Ci"/> into every share. Its value says why.</summary>
+    /// <summary>A separate trait that makes a test of the <see cref="Ci"/> tier run for every commit. Its value is the reason.</summary>
     public const string EveryCommit = "EveryCommit";
 
-    /// <summary>The scheduled workflow plays it.</summary>
+    /// <summary>The tier of tests that only the scheduled workflow runs.</summary>
     public const string Scheduled = "Scheduled";
 
     /// <summary>
-    /// Of every so many long rows that are alike, the tier gets the first, and a later tier gets the others. The seed has no say,
-    /// so that the scheduled tier always runs what a commit leaves out.
+    /// Spreads similar slow test cases over two tiers: one in every <c>rows</c> cases gets <c>tier</c>, and the rest get <c>others</c>. The
+    /// split does not depend on the seed, so the scheduled tier always runs the cases that a commit skips.
     /// </summary>
     public static string InTurn(string tier, int row, int rows, string others = Scheduled) =>
         row % rows == 0 ? tier : others;

@@ -5,12 +5,12 @@ using Quorum.Tests.Images;
 
 namespace Quorum.Tests.Running;
 
-/// <summary>The table of unfinished commands, and its copy in the manual.</summary>
+/// <summary>Tests the table of rules for unfinished commands, and checks that the manual has the same table.</summary>
 public sealed class AllWorksTests
 {
     private const string Head = "| unfinished | running it again | finished by | dropped by | refused meanwhile |\n";
 
-    /// <summary>Deploy arrives as its stages.</summary>
+    /// <summary>All commands except Deploy, which is checked against the table stage by stage.</summary>
     private static readonly string[] Commands = [.. AllWorks.Table.SelectMany(kind => kind.Commands).Except(["Deploy"])];
 
     [Fact]
@@ -35,7 +35,7 @@ public sealed class AllWorksTests
         string Page() => File.ReadAllText(file).ReplaceLineEndings("\n");
     }
 
-    /// <summary>The option makes the arriving command differ from an unfinished one of the same name.</summary>
+    /// <summary>Returns how a new command treats an unfinished one. The extra option makes two commands of the same name differ.</summary>
     private static Meeting Meet(string arriving, string earlier) =>
         AllWorks.Meet(Advice.To(arriving).With("--other"), new(earlier, "ann", DateTimeOffset.UnixEpoch));
 

@@ -7,7 +7,7 @@ using Quorum.Updates;
 
 namespace Quorum.Tests.Running;
 
-/// <summary>Which checkouts know what was deployed. The clones are real ones.</summary>
+/// <summary>Tests whether a checkout contains what was deployed, using real git clones.</summary>
 public sealed class DeployedCommitTests : IDisposable
 {
     private readonly TempFolder _folder = new();
@@ -77,8 +77,8 @@ public sealed class DeployedCommitTests : IDisposable
         _folder.Write("ours/cluster/edit", "");
         var deployed = Deploy();
 
-        Assert.Contains("of this checkout", WhyUnknown(deployed, Ours), StringComparison.Ordinal);
-        Assert.Contains("of another checkout", WhyUnknown(deployed, Theirs), StringComparison.Ordinal);
+        Assert.Contains("from this checkout", WhyUnknown(deployed, Ours), StringComparison.Ordinal);
+        Assert.Contains("from another checkout", WhyUnknown(deployed, Theirs), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -99,7 +99,9 @@ public sealed class DeployedCommitTests : IDisposable
         Assert.Equal("{}", File.ReadAllText(_folder["cluster/users.json"]));
     }
 
-    /// <summary>The deployed commit is dated before or after every other one, so that its time can contradict the history.</summary>
+    /// <summary>
+    /// Dates the deployed commit before or after all other commits, so that its timestamp can contradict the git history.
+    /// </summary>
     [Theory]
     [InlineData(0L)]
     [InlineData(long.MaxValue)]

@@ -16,7 +16,8 @@ namespace Quorum.Tests.Running;
 public sealed class LostConnectionTests
 {
     private const string NoCredentials =
-        "AWS was not called: there are no AWS credentials: none in the environment, in a profile, by web identity or of an instance.";
+        "AWS was not called: there are no AWS credentials: "
+            + "none were found in the environment, a profile, a web identity or the instance metadata.";
 
     private static readonly QuorumSettings Local = TaskDefinitionTests.Settings(CloudKind.Local) with { Profile = "local" };
 
@@ -35,7 +36,7 @@ public sealed class LostConnectionTests
         var told = Assert.IsType<StageException>(LostConnection.Explain(error, Local));
         Assert.Equal($"The connection was lost: {error.Message}", told.Message);
         Assert.Contains(".nuke/temp/local/local/log.txt", told.WayOut);
-        Assert.StartsWith(StageException.SameCommand, told.WayOut, StringComparison.Ordinal);
+        Assert.StartsWith($"resume with {StageException.SameCommand}", told.WayOut, StringComparison.Ordinal);
         Assert.Same(error, told.InnerException);
     }
 
@@ -71,7 +72,7 @@ public sealed class LostConnectionTests
         var error = new ElasticsearchException(
             "GET /", new Uri("https://es-a1:9200"), HttpStatusCode.Unauthorized, "security_exception", "unable to authenticate user");
         var told = Assert.IsType<StageException>(LostConnection.Explain(error, Local));
-        Assert.StartsWith("./build.sh RotateSecrets", told.WayOut, StringComparison.Ordinal);
+        Assert.StartsWith("set new passwords with ./build.sh RotateSecrets", told.WayOut, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -103,8 +104,8 @@ public sealed class LostConnectionTests
     [InlineData("a roll", true, "run the job again")]
     [InlineData("a roll", false, "log in")]
     [InlineData("the check of the account", true, "run the job again")]
-    [InlineData("none for a call", true, "let the job assume its role")]
-    [InlineData("none for the check of the account", true, "let the job assume its role")]
+    [InlineData("none for a call", true, "make the job assume its role")]
+    [InlineData("none for the check of the account", true, "make the job assume its role")]
     [InlineData("none for the check of the account", false, "log in")]
     public void Credentials_ThatEndOrAreMissing_GetAdviceThatFitsWhereTheBuildRuns(string where, bool isJob, string advice)
     {

@@ -12,7 +12,7 @@ using Quorum.Tests.Clients.Access;
 
 namespace Quorum.Tests.Running;
 
-/// <summary>All records follow one rule for size, damage and a newer release's fields.</summary>
+/// <summary>Tests that all record types handle size limits, damaged text and fields from a newer release in the same way.</summary>
 public sealed class RecordStoreTests
 {
     private static readonly Dictionary<string, (string Text, Func<string, bool> IsRead)> Records = new()
@@ -47,6 +47,6 @@ public sealed class RecordStoreTests
 
         var refusal = await Assert.ThrowsAsync<RefusedPortException>(() => store.WriteAsync(RecordName.Curl, new('é', 2049), default));
 
-        Assert.Equal("/q/roll/curl would take 4098 bytes, and a parameter holds 4096", refusal.Message);
+        Assert.Equal("SSM parameter /q/roll/curl would take 4098 bytes, but the limit is 4096", refusal.Message);
     }
 }

@@ -9,8 +9,8 @@ public sealed class RunEndTests
     [Theory]
     [InlineData(NoonInSeconds, null, "the job ends at 12:00")]
     [InlineData(Noon, Evening, "the job ends at 12:00")]
-    [InlineData(Evening, Noon, "the credentials end at 12:00")]
-    [InlineData(null, Noon, "the credentials end at 12:00")]
+    [InlineData(Evening, Noon, "the credentials expire at 12:00")]
+    [InlineData(null, Noon, "the credentials expire at 12:00")]
     [InlineData(Noon, "soon", "the job ends at 12:00")]
     public void End_OfAJobWithASession_IsTheEarlierOne(string? job, string? credentials, string said)
     {

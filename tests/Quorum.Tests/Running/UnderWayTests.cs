@@ -17,7 +17,7 @@ using Ssm = Amazon.SimpleSystemsManagement.Model;
 
 namespace Quorum.Tests.Running;
 
-/// <summary>The record of what is under way: its text, what counts as a change, and what Status makes of it.</summary>
+/// <summary>Tests the record of unfinished commands: its format, which calls count as a change, and how Status reports it.</summary>
 public sealed class UnderWayTests
 {
     private static readonly string[] Commands =
@@ -133,7 +133,7 @@ public sealed class UnderWayTests
 
         var problems = ProblemList.Of(seen, [Work(command)]);
 
-        Assert.Contains(problems, problem => $"{problem.Next}" == $"{Advice.To(command)} finishes it");
+        Assert.Contains(problems, problem => $"{problem.Next}" == $"finish it with {Advice.To(command)}");
         Assert.Contains(problems, problem => problem.Name == "stopped");
         Assert.Contains(problems, problem => problem.Name == "certificate");
     }
@@ -148,7 +148,7 @@ public sealed class UnderWayTests
 
         var steps = ProblemList.Of(seen, [Work(command)]).Select(problem => $"{problem.Next}").Distinct();
 
-        Assert.Equal([$"{Advice.To(command)} finishes it"], steps);
+        Assert.Equal([$"finish it with {Advice.To(command)}"], steps);
     }
 
     [Fact]

@@ -6,7 +6,7 @@ using Quorum.Rollout.Driving;
 
 namespace Quorum.Tests.Running;
 
-/// <summary>Where a rollback goes, after rolls that ended anywhere. Revision 1 is the good one.</summary>
+/// <summary>Tests which revision a rollback selects after rolls that stopped at any point. Revision 1 is the good revision.</summary>
 public sealed class WayBackTests
 {
     private const int SlotCount = 4, Good = 1;
@@ -21,7 +21,7 @@ public sealed class WayBackTests
             var record = Roll(null, running, to: 2, slots: chance.Next(1, SlotCount + 1), takesBack: false);
             for (var step = 0; step < 5; step++)
             {
-                // A deployment that begins after a finished roll takes what runs for good.
+                // Do not deploy after a completed roll, because the running revision would then become the new good revision.
                 var deploys = record.End != RollEnd.Completed && chance.Next(2) == 0;
                 var to = deploys ? 3 + step : Good;
                 record = Roll(record, running, to, slots: chance.Next(1, SlotCount + 1), takesBack: !deploys);
@@ -51,12 +51,10 @@ public sealed class WayBackTests
 
         var refusal = Assert.Throws<StageException>(() => SlotsToTakeBack.Of(record, GoalOf(Good), Array.ConvertAll(running, Revision)));
 
-        Assert.Contains("It came as far as es-0.", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("These slots were already rolled back: es-0.", refusal.Message, StringComparison.Ordinal);
     }
 
-    /// <summary>
-    /// Moves the first slots that are not on the revision, and returns the record that the roll leaves.
-    /// </summary>
+    /// <summary>Moves the given number of outdated slots to the target revision, and returns the resulting roll record.</summary>
     private static RollRecord Roll(RollRecord? found, int[] running, int to, int slots, bool takesBack)
     {
         var goal = GoalOf(to);

@@ -12,10 +12,10 @@ public sealed class KeyExpiryTests
     [Theory]
     [InlineData(null, 9999, null)]
     [InlineData(365, 243, null)]
-    [InlineData(365, 244, "ends on 2028-01-01")]
+    [InlineData(365, 244, "expires on 2028-01-01")]
     [InlineData(9, 5, null)]
-    [InlineData(9, 6, "ends on 2027-01-10")]
-    [InlineData(9, 9, "ended on 2027-01-10")]
+    [InlineData(9, 6, "expires on 2027-01-10")]
+    [InlineData(9, 9, "expired on 2027-01-10")]
     public void Key_OnADayOfItsLife_IsWarnedOfInTime(int? life, int day, string? words)
     {
         var metadata = new JsonObject { [ClusterAccounts.AccountKey] = "shop", [KeyChoice.Field] = "true" };

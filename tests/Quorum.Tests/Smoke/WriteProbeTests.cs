@@ -20,9 +20,9 @@ public sealed class WriteProbeTests
     }
 
     [Theory]
-    [InlineData(nameof(FakeCluster.Fate.AcknowledgedAndLost), "the copy on es-a1 lacks or differs in 1 of 20")]
-    [InlineData(nameof(FakeCluster.Fate.OnOneCopyOnly), "the copy on es-b1 lacks or differs in 1 of 20")]
-    [InlineData(nameof(FakeCluster.Fate.Garbled), "the copy on es-a1 lacks or differs in 1 of 20")]
+    [InlineData(nameof(FakeCluster.Fate.AcknowledgedAndLost), "1 of 20 documents are missing or different in the copy on es-a1")]
+    [InlineData(nameof(FakeCluster.Fate.OnOneCopyOnly), "1 of 20 documents are missing or different in the copy on es-b1")]
+    [InlineData(nameof(FakeCluster.Fate.Garbled), "1 of 20 documents are missing or different in the copy on es-a1")]
     [InlineData(nameof(FakeCluster.Fate.Refused), "write of doc-7 refused: 400")]
     public async Task Probe_OneWriteGoesWrong_FailsAndCleansUp(string fate, string says)
     {

@@ -4,14 +4,15 @@ using Quorum.Verification;
 
 namespace Quorum.Tests.Snapshots;
 
-/// <summary>The real SDK reads answers in the form of S3's API reference. S3 itself does not run.</summary>
+/// <summary>Runs the real AWS SDK against canned responses that follow the S3 API reference. No request reaches S3.</summary>
 public sealed class ForeignBucketTests
 {
     [Theory]
     [InlineData(200, "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>", null)]
     [InlineData(200, "<VersioningConfiguration><Status>Suspended</Status></VersioningConfiguration>", "versioning is off")]
     [InlineData(200, "<VersioningConfiguration/>", "versioning is off")]
-    [InlineData(403, "<Error><Code>AccessDenied</Code><Message>Access Denied</Message></Error>", "it is not known")]
+    [InlineData(
+        403, "<Error><Code>AccessDenied</Code><Message>Access Denied</Message></Error>", "the versioning of bucket acme could not be read")]
     public async Task Check_OfTheVersions_PassesOnlyWhenTheyAreKept(int status, string answer, string? error)
     {
         using var s3 = SdkOver.S3(new Answers(_ => new((HttpStatusCode)status) { Content = new StringContent(answer) }));

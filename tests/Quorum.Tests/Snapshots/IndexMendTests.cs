@@ -9,7 +9,7 @@ using Quorum.Tests.Certificates;
 
 namespace Quorum.Tests.Snapshots;
 
-/// <summary>How the index <c>books</c> of two shards is mended, against one node that answers from these fields.</summary>
+/// <summary>Tests the repair of the two-shard index <c>books</c>. This class also acts as the Elasticsearch node.</summary>
 public sealed class IndexMendTests : HttpMessageHandler
 {
     private const string Saved = "quorum-refill-books", Vector = """{"v":[0.25,-0.9411]}""";
@@ -22,13 +22,13 @@ public sealed class IndexMendTests : HttpMessageHandler
     /// <summary>The documents that shard 1 has in the snapshot. Shard 0 is empty.</summary>
     private readonly Dictionary<string, string> _saved = new() { ["1"] = Vector, ["2"] = "{}" };
 
-    /// <summary>The same shard in any other index.</summary>
+    /// <summary>The documents of shard 1 in every index other than the copy that was restored from the snapshot.</summary>
     private readonly Dictionary<string, string> _filled = [];
 
-    /// <summary>Words for what is the case, such as <c>closed</c> or <c>blocked</c>.</summary>
+    /// <summary>Keywords that describe the fake cluster's state, such as <c>closed</c> or <c>blocked</c>.</summary>
     private HashSet<string> _facts = [];
 
-    /// <summary>The body of the last restore.</summary>
+    /// <summary>The body of the last restore request.</summary>
     private JsonNode? _order;
 
     [Theory]
@@ -83,15 +83,15 @@ public sealed class IndexMendTests : HttpMessageHandler
     }
 
     [Theory]
-    [InlineData("lost slot-away", "it may be on b")]
-    [InlineData("lost outdated", "other copies of its shards than were planned")]
-    [InlineData("volume-back", "other copies of its shards than were planned")]
-    [InlineData("lost snapshot-failed", "lacks other shards than were planned")]
-    [InlineData("lost snapshot-short", "lacks other shards than were planned")]
-    [InlineData("lost snapshot-unlisted", "-survivors is not listed")]
-    [InlineData("lost bulk-refused", "today's index refuses documents")]
-    [InlineData("lost rounds vectors", "and not the same")]
-    [InlineData("lost rounds 9.2", "and not the same")]
+    [InlineData("lost slot-away", "its data may be on a slot that is not in the cluster: b")]
+    [InlineData("lost outdated", "shard copies of books have changed since the repair was planned")]
+    [InlineData("volume-back", "shard copies of books have changed since the repair was planned")]
+    [InlineData("lost snapshot-failed", "does not contain the shards that the repair expected")]
+    [InlineData("lost snapshot-short", "does not contain the shards that the repair expected")]
+    [InlineData("lost snapshot-unlisted", "-survivors was requested, but is not listed")]
+    [InlineData("lost bulk-refused", "the current index refuses documents")]
+    [InlineData("lost rounds vectors", "differed after copying")]
+    [InlineData("lost rounds 9.2", "differed after copying")]
     public async Task Copy_AfterAMishap_IsNotTakenAsTheReplacement(string facts, string why)
     {
         var refused = await Assert.ThrowsAnyAsync<StageException>(() => Mend(facts).PrepareAsync(Damaged(), default));
@@ -137,14 +137,14 @@ public sealed class IndexMendTests : HttpMessageHandler
         _saved["2"] = Vector;
         var refused = await Assert.ThrowsAsync<StageException>(() => mend.PrepareAsync(index, default));
 
-        Assert.Contains("differs from the checksum", refused.Message);
+        Assert.Contains("does not match the checksum", refused.Message);
     }
 
     [Theory]
     [InlineData("blocked copy", "allow, delete copy", null)]
     [InlineData("blocked copy closed", "close, replace, allow, delete copy", null)]
     [InlineData("blocked copy lost", "close, replace, allow, delete copy", null)]
-    [InlineData("blocked closed", "close, replace, allow", "may have settings of proved again")]
+    [InlineData("blocked closed", "close, replace, allow", "may get old settings from snapshot proved")]
     [InlineData("blocked", "allow", "is gone or has lost shards")]
     [InlineData("blocked copy copy-lost", "allow, delete copy", "is gone or has lost shards")]
     [InlineData("copy closed", "open, delete copy", "its write block was lifted")]
@@ -168,7 +168,7 @@ public sealed class IndexMendTests : HttpMessageHandler
 
         var refused = await Assert.ThrowsAsync<StageException>(() => ContinueAsync("blocked copy"));
 
-        Assert.Contains("differs from its proved copy", refused.Message);
+        Assert.Contains("differs from its verified copy", refused.Message);
         Assert.Empty(_changes);
     }
 
@@ -222,7 +222,7 @@ public sealed class IndexMendTests : HttpMessageHandler
     private static bool IsAmong(object snapshot, string names) =>
         Uri.UnescapeDataString(names).Split(',').Contains($"{JsonSerializer.SerializeToNode(snapshot)!["snapshot"]}");
 
-    /// <summary>Only a write changes a document, and that gives it another version.</summary>
+    /// <summary>Derives a document's version from its content, so that a changed document has a different version.</summary>
     private static object Version(KeyValuePair<string, string> document) =>
         new { _id = document.Key, _version = document.Value.Sum(letter => letter) };
 

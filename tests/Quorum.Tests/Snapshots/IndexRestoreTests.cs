@@ -7,7 +7,7 @@ using Quorum.Tests.Smoke;
 
 namespace Quorum.Tests.Snapshots;
 
-/// <summary>What a restore deletes and restores again, against one node that answers from these fields.</summary>
+/// <summary>Tests when a restore deletes an index and tries again. This class also acts as the Elasticsearch node.</summary>
 public sealed class IndexRestoreTests : HttpMessageHandler
 {
     private const string Box = "index.routing.allocation.require.box", Gone = """{"can_allocate":"no_valid_shard_copy"}""";

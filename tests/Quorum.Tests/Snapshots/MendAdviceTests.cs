@@ -5,7 +5,7 @@ using Quorum.Status;
 
 namespace Quorum.Tests.Snapshots;
 
-/// <summary>What an unfinished restore means for a lost shard of <c>books</c>, and for the next restore.</summary>
+/// <summary>Tests how an unfinished restore affects the next restore, and the advice for a lost shard of <c>books</c>.</summary>
 public sealed class MendAdviceTests
 {
     [Theory]

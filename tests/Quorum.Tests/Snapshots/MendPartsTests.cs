@@ -9,7 +9,7 @@ using Quorum.Snapshots.Restore;
 
 namespace Quorum.Tests.Snapshots;
 
-/// <summary>The checksum, the settings and the records with which an index is mended.</summary>
+/// <summary>Tests the checksum, the settings and the records that an index repair uses.</summary>
 public sealed class MendPartsTests
 {
     private const string Source = """{"a":"x","v":[0.25,-0.9411]}""";

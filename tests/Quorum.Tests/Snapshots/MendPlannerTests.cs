@@ -7,9 +7,7 @@ using Quorum.Snapshots.Restore;
 
 namespace Quorum.Tests.Snapshots;
 
-/// <summary>
-/// What is planned for the index <c>books</c> of two shards, against one node that answers from these fields.
-/// </summary>
+/// <summary>Tests the repair plan for the two-shard index <c>books</c>. This class also acts as the Elasticsearch node.</summary>
 public sealed class MendPlannerTests : HttpMessageHandler
 {
     private const string Gone = """{"can_allocate":"no_valid_shard_copy"}""";
@@ -57,7 +55,7 @@ public sealed class MendPlannerTests : HttpMessageHandler
     {
         _seen = RestorePlanTests.Site("books", created: 21);
 
-        var left = await LeftAsync("no snapshot has all shards of today's books");
+        var left = await LeftAsync("no snapshot has all shards of the current index books");
 
         Assert.Contains("allocate_empty_primary", left.Problem.Remedy[0]);
     }
@@ -66,7 +64,7 @@ public sealed class MendPlannerTests : HttpMessageHandler
     public async Task Shard_ThatMayComeBack_IsNotGivenUp()
     {
         _slot = "away";
-        await LeftAsync("it may be on away");
+        await LeftAsync("its data may be on a slot that is not in the cluster: away");
 
         _slot = "a";
         _explanation = """{"can_allocate":"no","allocate_explanation":"a filter forbids it"}""";
@@ -88,13 +86,13 @@ public sealed class MendPlannerTests : HttpMessageHandler
     }
 
     [Theory]
-    [InlineData("""{"_source":{"enabled":false}}""", "{}", "keeps no _source")]
+    [InlineData("""{"_source":{"enabled":false}}""", "{}", "its _source is disabled")]
     [InlineData("""{"_source":{"excludes":["v"]}}""", "{}", "leaves fields out")]
     [InlineData("""{"_source":{"includes":["a"]}}""", "{}", "leaves fields out")]
     [InlineData("""{"_source":{"mode":"synthetic"}}""", "{}", "as it was written")]
     [InlineData("{}", """{"index.mapping.source.mode":"SYNTHETIC"}""", "as it was written")]
-    [InlineData("{}", """{"index.mode":"time_series"}""", "the mode time_series")]
-    [InlineData("{}", """{"index.mode":"logsdb"}""", "the mode logsdb")]
+    [InlineData("{}", """{"index.mode":"time_series"}""", "its index.mode is time_series")]
+    [InlineData("{}", """{"index.mode":"logsdb"}""", "its index.mode is logsdb")]
     [InlineData("""{"properties":{"type":{"properties":{"b":{"type":"semantic_text"}}}}}""", "{}", "semantic_text")]
     public async Task Index_ThatCannotBeCopiedFaithfully_IsMendedOnlyWhenNoShardSurvives(
         string mappings, string settings, string why)
@@ -140,9 +138,9 @@ public sealed class MendPlannerTests : HttpMessageHandler
     public async Task Copies_WithoutRoom_AreRefused()
     {
         _seen = RestorePlanTests.Site("books", room: 0, created: 5);
-        await LeftAsync("do not fit");
+        await LeftAsync("not enough disk space for the temporary copies");
 
-        // The copy of an interrupted run gives its room back.
+        // The disk space of a temporary copy that an interrupted run left behind counts as available.
         _seen = RestorePlanTests.Site("books quorum-refill-books", room: 0, created: 5);
         Assert.Single((await PlanAsync()).Damaged);
     }

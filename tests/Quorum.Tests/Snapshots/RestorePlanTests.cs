@@ -60,15 +60,15 @@ public sealed class RestorePlanTests
     }
 
     [Theory]
-    [InlineData("logs", "logs", "8.17.2", "data", 9, "these exist: logs")]
-    [InlineData(".alerts", ".alerts", "8.17.2", "data", 9, "these exist: .alerts")]
-    [InlineData(null, "books", "8.17.2", "data", 9, "these exist: books")]
-    [InlineData(null, "films", "8.17.2", "data", 9, "only into an empty one, and this one has films")]
+    [InlineData("logs", "logs", "8.17.2", "data", 9, "these names already exist: logs")]
+    [InlineData(".alerts", ".alerts", "8.17.2", "data", 9, "these names already exist: .alerts")]
+    [InlineData(null, "books", "8.17.2", "data", 9, "these names already exist: books")]
+    [InlineData(null, "films", "8.17.2", "data", 9, "needs an empty cluster, but this cluster has films")]
     [InlineData(".security-7", "", "8.17.2", "data", 9, "no index or data stream .security-7; it has: logs, books")]
-    [InlineData("books", "", "8.15.0", "data", 9, "this cluster has nodes of 8.15.0")]
-    [InlineData("books", "", "10.0.0", "data", 9, "this cluster has nodes of 10.0.0")]
+    [InlineData("books", "", "8.15.0", "data", 9, "this cluster has nodes of version 8.15.0")]
+    [InlineData("books", "", "10.0.0", "data", 9, "this cluster has nodes of version 10.0.0")]
     [InlineData("logs", "", "8.17.2", "data_content", 9, "no node has the role data_hot")]
-    [InlineData("books", "", "8.17.2", "data", 2, "needs 8 GiB with replicas, and the data nodes have 6 GiB")]
+    [InlineData("books", "", "8.17.2", "data", 2, "needs 8 GiB with replicas, but the data nodes have only 6 GiB")]
     [InlineData("books", "", "8.17.2", "data", 3, "a shard needs 4 GiB")]
     public void Plan_ThatCannotWork_IsRefused(string? indices, string has, string version, string role, int room, string why) =>
         Assert.Contains(why, Refusal(RestoreRequest.Read(indices: indices), Taken, Site(has, version, role, room)));
@@ -78,7 +78,7 @@ public sealed class RestorePlanTests
     {
         var partial = Taken with { State = "PARTIAL", Failures = [new("books")] };
         var told = Refusal(RestoreRequest.Read(indices: "books", features: "fleet"), partial, Site("books"));
-        Assert.All(["lacks shards of books", "no feature state fleet", "these exist"], words => Assert.Contains(words, told));
+        Assert.All(["lacks shards of books", "no feature state fleet", "these names already exist"], words => Assert.Contains(words, told));
     }
 
     [Fact]
@@ -104,7 +104,7 @@ public sealed class RestorePlanTests
     {
         var request = RestoreRequest.Read("nightly", "books");
         var chosen = RestoreSelection.Choose([Taken with { State = "FAILED" }, Taken with { Snapshot = "nightly-2" }], request, default);
-        Assert.Contains("its state is FAILED", Refusal(request, chosen, Site()));
+        Assert.Contains("the snapshot's state is FAILED", Refusal(request, chosen, Site()));
     }
 
     [Fact]
@@ -150,7 +150,7 @@ public sealed class RestorePlanTests
         var site = Site() with { Indices = new Dictionary<string, IndexSettings> { ["books"] = new("books", settings) } };
         var plan = new RestorePlan(RestoreRequest.Read(indices: "books", prefix: "x-"), Taken, site);
         Assert.Equal(dead, string.Join(' ', plan.DeadFilters(plan.Indices)).Replace(prefix, ""));
-        Assert.Equal(dead != "", plan.Lines().Any(line => line.EndsWith("which no node matches")));
+        Assert.Equal(dead != "", plan.Lines().Any(line => line.Contains("without the allocation filters that no node matches: ")));
     }
 
     [Theory]

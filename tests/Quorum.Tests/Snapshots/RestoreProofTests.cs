@@ -6,7 +6,7 @@ using Quorum.Snapshots;
 
 namespace Quorum.Tests.Snapshots;
 
-/// <summary>Which restored indices get a checksum, against one node that has these.</summary>
+/// <summary>Tests which restored indices are verified with a checksum. This class also acts as the Elasticsearch node.</summary>
 public sealed class RestoreProofTests : HttpMessageHandler
 {
     private static readonly Dictionary<string, int> Documents = new() { ["a"] = 3, ["b"] = 3, ["c"] = 2, ["d"] = 4, ["e"] = 1 };

@@ -5,7 +5,7 @@ using Quorum.Snapshots.Choice;
 
 namespace Quorum.Tests.Snapshots;
 
-/// <summary>What a restored index gets of its aliases and its lifecycle policy, and which one a drill takes.</summary>
+/// <summary>Tests whether a restored index keeps its aliases and lifecycle policy, and which index a restore drill selects.</summary>
 public sealed class RestoredIndexRuleTests
 {
     private const string Phases = """

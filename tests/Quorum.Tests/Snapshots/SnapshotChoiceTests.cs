@@ -7,7 +7,7 @@ using Quorum.Snapshots.Choice;
 
 namespace Quorum.Tests.Snapshots;
 
-/// <summary>Plays seeded histories of a cluster, and holds each choice against what really happened.</summary>
+/// <summary>Generates random snapshot histories, and checks that a restore selects the right snapshot for each history.</summary>
 public sealed class SnapshotChoiceTests
 {
     private const int Seeds = 400;
@@ -82,7 +82,7 @@ public sealed class SnapshotChoiceTests
 
         var refused = Assert.Throws<StageException>(() => SnapshotChoice.For(all, RestoreRequest.Read(), Version));
 
-        Assert.Contains("Snapshots of a part hold orders", refused.Message);
+        Assert.Contains("Other snapshots hold orders", refused.Message);
         Assert.Contains("--restore-indices", refused.WayOut);
     }
 
@@ -136,8 +136,8 @@ public sealed class SnapshotChoiceTests
     }
 
     [Theory]
-    [InlineData("Nightly 1 orders, TeamsPart 2 orders", "have a later state of orders")]
-    [InlineData("TeamsWhole 1 orders", "check that this plan lacks no index")]
+    [InlineData("Nightly 1 orders, TeamsPart 2 orders", "have more recent data for orders")]
+    [InlineData("TeamsWhole 1 orders", "check that this plan lists every index you need")]
     [InlineData("TeamsPart 1 orders, Nightly 2 orders, Failed 3 orders, Drill 4 orders", null)]
     public void WholeCluster_FromASnapshotThatMayLackSomething_SaysSo(string history, string? note)
     {
@@ -175,7 +175,7 @@ public sealed class SnapshotChoiceTests
         Assert.Equal([".security-7"], choice.Unsaved);
     }
 
-    /// <param name="history">For each snapshot its kind, its hour, and the names that the cluster had.</param>
+    /// <param name="history">A comma-separated list. Each item has a snapshot's kind, its hour, and the indices that existed then.</param>
     private static List<SnapshotContent> Snapshots(string history) =>
     [
         .. history.Split(", ")
@@ -196,7 +196,7 @@ public sealed class SnapshotChoiceTests
             var story = history.Taken.Select(each => $"{each.Kind} [{string.Join(' ', each.Holds)}]");
             Assert.True(broken is null, $"seed {seed}: {string.Join(", ", story)}\n{broken}");
         }
-        Assert.True(cases > Seeds / 2, $"the law applied to only {cases} of {Seeds} histories");
+        Assert.True(cases > Seeds / 2, $"the property applied to only {cases} of {Seeds} histories");
     }
 
     private static History Play(Random random)
@@ -254,7 +254,7 @@ public sealed class SnapshotChoiceTests
 
     private static string IndexOf(string name) => name == Stream ? Backing : name;
 
-    /// <param name="Holds">The names that it has with all their shards.</param>
+    /// <param name="Holds">The indices and data streams for which the snapshot has every shard.</param>
     private sealed record Taken(Kind Kind, SnapshotContent Content, HashSet<string> Holds)
     {
         public bool IsOwnWhole => Kind is Kind.Nightly or Kind.Manual;
@@ -273,7 +273,9 @@ public sealed class SnapshotChoiceTests
 
         public Taken Find(RestorePart part) => Taken.Single(each => each.Content.Snapshot == part.Snapshot.Snapshot);
 
-        /// <summary>Quorum's working snapshots serve only where no other has the name.</summary>
+        /// <summary>
+        /// Returns the newest snapshot that contains the index. Drill and undo snapshots count only if no other snapshot contains it.
+        /// </summary>
         public string? NewestWith(string name)
         {
             var holders = Taken.FindAll(each => each.Holds.Contains(name));
@@ -282,6 +284,6 @@ public sealed class SnapshotChoiceTests
         }
     }
 
-    /// <summary>The law says nothing about this history.</summary>
+    /// <summary>Signals that the property does not apply to the generated history.</summary>
     private sealed class NoCaseException : Exception;
 }

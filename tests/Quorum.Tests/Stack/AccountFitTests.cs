@@ -41,15 +41,15 @@ public sealed class AccountFitTests
     }
 
     [Theory]
-    [InlineData($"arn:aws:iam::{Account}:root", "(?s)admit Auto Scaling.*admit CloudWatch Logs", false)]
-    [InlineData(Scaling, "(?s)^[^.]*admit CloudWatch Logs.*admit the roles", false)]
+    [InlineData($"arn:aws:iam::{Account}:root", "(?s)cannot be used by Auto Scaling.*cannot be used by CloudWatch Logs", false)]
+    [InlineData(Scaling, "(?s)^[^.]*cannot be used by CloudWatch Logs.*cannot be used by the cluster's roles", false)]
     [InlineData("*", "^$", true)]
     public async Task Key_OfTheCompany_MustAdmitThoseWhoUseIt(string principal, string whenGiven, bool fitsAsTheDefault)
     {
         (_policy, _defaultKey) = (PolicyFor(principal), Key);
 
         Assert.Matches(whenGiven, await RefusalAsync($"kmsKey={Key}"));
-        Assert.Matches(fitsAsTheDefault ? "^$" : $"set kmsKey={Key}", await RefusalAsync(""));
+        Assert.Matches(fitsAsTheDefault ? "^$" : $"set \"kmsKey\": \"{Key}\"", await RefusalAsync(""));
     }
 
     [Fact]
@@ -60,7 +60,7 @@ public sealed class AccountFitTests
         _policy = printed.ToJsonString();
         Assert.Empty(await RefusalAsync($"kmsKey={Key}"));
 
-        // The first statement lets the owner administer the key. In the same account it would admit the roles too.
+        // Remove the statement that lets the owner administer the key, because it also gives access to roles in the same account.
         var statements = printed["Statement"]!.AsArray();
         statements.RemoveAt(0);
         Assert.Equal(4, statements.Count);
@@ -71,13 +71,14 @@ public sealed class AccountFitTests
             {
                 actions.Remove(action);
                 _policy = printed.ToJsonString();
-                Assert.Contains($"it lacks {action} of {statement["Sid"]}", await RefusalAsync($"kmsKey={Key}"));
+                Assert.Contains(
+                    $"the key policy lacks {action} from the statement {statement["Sid"]}", await RefusalAsync($"kmsKey={Key}"));
                 actions.Add(action);
             }
         }
 
         _policy = printed.ToJsonString().Replace("log-group:/quorum/", "log-group:/other/");
-        Assert.Contains("does not admit CloudWatch Logs", await RefusalAsync($"kmsKey={Key}"));
+        Assert.Contains("cannot be used by CloudWatch Logs", await RefusalAsync($"kmsKey={Key}"));
     }
 
     [Theory]
@@ -106,8 +107,8 @@ public sealed class AccountFitTests
     {
         (_policy, _grantee, _defaultKey) = (null, Scaling, Key.Replace(Account, "222222222222"));
 
-        Assert.Contains($"set kmsKey={_defaultKey}", await RefusalAsync(""));
-        Assert.Matches("(?s)^[^.]*the rest of .* cannot be checked.*--allow key-policy", await RefusalAsync($"kmsKey={_defaultKey}"));
+        Assert.Contains($"set \"kmsKey\": \"{_defaultKey}\"", await RefusalAsync(""));
+        Assert.Matches("(?s)^[^.]*the policy of .* cannot be checked.*--allow key-policy", await RefusalAsync($"kmsKey={_defaultKey}"));
         Assert.Empty(await RefusalAsync($"kmsKey={_defaultKey};allow=key-policy"));
         Assert.Matches("(?s)cannot be checked.*--allow key-policy", await RefusalAsync($"kmsKey={Key}"));
     }
@@ -129,7 +130,8 @@ public sealed class AccountFitTests
     {
         _vpc.OwnerId = "222222222222";
 
-        Assert.Matches("(?s)shared by the account 222222222222.*does not admit.*has no ami-0c0ffee0", await RefusalAsync(Everything));
+        Assert.Matches(
+            "(?s)shared by the account 222222222222.*cannot be used by.*has no AMI ami-0c0ffee0", await RefusalAsync(Everything));
         Assert.Empty(await RefusalAsync(Everything, await GraphAsync(Everything)));
     }
 

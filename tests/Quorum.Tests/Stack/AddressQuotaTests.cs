@@ -13,9 +13,9 @@ public sealed class AddressQuotaTests
     [Theory]
     [InlineData(1, 3, null)]
     [InlineData(2, 3, null)]
-    [InlineData(3, 3, "add natGateways=one")]
-    [InlineData(5, 3, "ask AWS for more")]
-    [InlineData(5, 1, "ask AWS for more")]
+    [InlineData(3, 3, "set \"natGateways\": \"one\"")]
+    [InlineData(5, 3, "request a higher quota")]
+    [InlineData(5, 1, "request a higher quota")]
     [InlineData(9, 0, null)]
     public async Task Require_BesideOtherAddresses_RefusesWhatTheQuotaHasNoRoomFor(int used, int needed, string? wayOut)
     {

@@ -47,10 +47,10 @@ public sealed class AmiPinnerTests : IDisposable
 
     [Theory]
     [InlineData(Old, true, "", StageResult.Changed, $"wrote {New} instead of {Old} into infra/ami.lock.json; commit it")]
-    [InlineData(New, true, "", StageResult.Unchanged, $"{New} is pinned and recommended")]
+    [InlineData(New, true, "", StageResult.Unchanged, $"the recommended AMI {New} is already pinned")]
     [InlineData(Old, false, "", StageResult.Planned, $"would write {New} instead of {Old} into infra/ami.lock.json")]
     [InlineData(New, true, $"amiId={Old}", StageResult.Unchanged,
-        $"{New} is pinned and recommended; InfraOptions has amiId={Old}, which is used instead")]
+        $"the recommended AMI {New} is already pinned; InfraOptions sets \"amiId\": \"{Old}\", which is used instead")]
     public async Task Pin_AfterAnEarlierOne_ReplacesThatProfilesEntryOnly(
         string before, bool write, string options, StageResult result, string summary)
     {
@@ -124,7 +124,7 @@ public sealed class AmiPinnerTests : IDisposable
     {
         using var ssm = new Ssm { Value = value };
 
-        Assert.Contains("no AMI id", (await Assert.ThrowsAsync<StageException>(() => PinAsync(ssm, Settings()))).Message);
+        Assert.Contains("not an AMI id", (await Assert.ThrowsAsync<StageException>(() => PinAsync(ssm, Settings()))).Message);
         Assert.False(System.IO.File.Exists(_folder[AmiLock.FileName]));
     }
 

@@ -15,7 +15,8 @@ public sealed class InterruptRelayTests
         using var relay = new InterruptRelay();
         using var other = await WaitingAsync($"{name}-other");
         using var child = await WaitingAsync(name);
-        // The relay's share of a signal to the group. The child is left out, so that any interrupt it gets is the relay's.
+        // Simulate a signal to the process group, but send it only to the relay. Any interrupt that the child gets then comes from the
+        // relay.
         if (signalled) await InterruptAsync($"{relay.ShellId}");
 
         await relay.InterruptAsync($" {name} ");

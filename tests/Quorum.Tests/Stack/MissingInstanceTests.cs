@@ -51,14 +51,15 @@ public sealed class MissingInstanceTests
         var missing = await aws.ReadAsync();
         MissingInstance[] both = [missing, missing with { Name = "es-b1" }];
 
-        Assert.Equal([$"es-a1, es-b1 have no instance: the last scaling activity says Failed: {reason}"], MissingInstance.Describe(both));
+        Assert.Equal(
+            [$"es-a1, es-b1 have no instance: the last scaling activity reports Failed: {reason}"], MissingInstance.Describe(both));
         Assert.Contains(firstStep, MissingInstance.WayOutOf(both, "run again").Split('\n')[0]);
     }
 
     [Theory]
     [InlineData(403, "<ErrorResponse><Error><Code>AccessDenied</Code><Message>no</Message></Error></ErrorResponse>", "AccessDenied")]
-    [InlineData(407, "<html><body>Log in to the proxy</body></html>", "no answer")]
-    [InlineData(200, "", "no answer")]
+    [InlineData(407, "<html><body>Log in to the proxy</body></html>", "no response")]
+    [InlineData(200, "", "no response")]
     public async Task Activity_ThatCannotBeRead_IsNoFailureOfItsOwn(int status, string answer, string cause)
     {
         using var aws = new AutoScaling((HttpStatusCode)status, answer);

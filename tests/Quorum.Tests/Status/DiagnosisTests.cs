@@ -15,7 +15,7 @@ public sealed class DiagnosisTests
     private static readonly UnassignedShards Lost = new("books", ["books[0]", "books[2]"], IsLost: true, "no copy");
     private static readonly UnassignedShards Security = new(".security-7", [".security-7[0]"], IsLost: true, "no copy");
 
-    /// <summary>What was read, and a pattern of "name | what: why | next".</summary>
+    /// <summary>Each situation's symptoms, and a pattern for the expected diagnosis in the form "name | what: why | next".</summary>
     private static readonly Dictionary<string, (Symptoms Seen, string Told)> Table = new()
     {
         ["healthy"] = (With(), "^$"),
@@ -28,7 +28,8 @@ public sealed class DiagnosisTests
         ["one master empty"] = (Away(Empty, Starting, Starting, Empty), "^starting "),
         ["empty while a master leads"] = (With(Empty, Empty), "^starting "),
         ["first deployment"] = (Away(Empty, Empty, Empty) with { FormedAs = null }, "^starting "),
-        ["masters deleted"] = (With(Member, Member, Member, Stranger) with { FormedAs = null }, "^earlier-cluster! . d-data .*theirs"),
+        ["masters deleted"] =
+            (With(Member, Member, Member, Stranger) with { FormedAs = null }, "^earlier-cluster! . the data on d-data .*theirs"),
         ["foreign volume"] = (With(Stranger), "^other-cluster! .*a-data .*theirs.*WipeSlot --slot-to-wipe a "),
         ["foreign volume, no master"] = (Away(Stranger, Starting, Starting), "^starting "),
         ["own volume"] = (With(Starting with { DataOf = "ours" }), @"^starting \| a still starting.*Status$"),
@@ -40,8 +41,8 @@ public sealed class DiagnosisTests
             Red(With(Member, Member with { IsYoungest = true }), Lost, Lost with { Index = "notes" }, new("x", [], false, "")),
             @"^shards-lost! \| books\[0\], books\[2\].*b started last.*RestoreData --restore-indices books\+notes$"),
         ["outdated copy"] = (
-            Red(With(), Lost with { Outdated = ["b has an outdated one of books[0]"] }),
-            @"none has a current copy \(b has an outdated one.*only detached.*--restore-indices books$"),
+            Red(With(), Lost with { Outdated = ["b has an outdated copy of books[0]"] }),
+            @"none has a current copy \(b has an outdated copy.*only detached.*--restore-indices books$"),
         ["half mended"] = (With() with { Mending = ["books"] }, "^restore-unfinished .*--restore-indices books$"),
         ["security lost"] = (Red(With(), Lost, Security), "^security-lost! .*RestoreData --restore-features security$"),
         ["security lost, seen without the rescue login"] = (Partly(Refused, members: 4), "^security-lost! "),
@@ -50,15 +51,19 @@ public sealed class DiagnosisTests
         ["feature lost"] = (Red(With(), Lost with { Feature = "kibana" }), "^shards-lost! .*RestoreData --restore-features kibana$"),
         ["feature and index lost"] = (Red(With(), Security with { Index = ".k", Feature = "kibana" }, Lost), "--restore-indices books$"),
         ["rotation waits"] = (With() with { Rotation = RotationStep.Trust }, "^rotating .*restart the applications.*--clients-restarted$"),
-        ["rotation's end"] = (With() with { Rotation = RotationStep.Distrust, WithFormerCa = ["a"] }, "^rotating .*RotateSecrets finishes"),
-        ["former CA"] = (With() with { WithFormerCa = ["a", "b"] }, @"^former-ca \| a, b still trust.*Deploy"),
+        ["rotation's end"] = (
+            With() with { Rotation = RotationStep.Distrust, WithFormerCa = ["a"] },
+            "^rotating .*to finish the rotation, run .*RotateSecrets$"),
+        ["former CA"] = (With() with { WithFormerCa = ["a", "b"] }, @"^former-ca \| a previous CA is still trusted by a, b:.*Deploy"),
         ["not lost while a slot starts"] = (Red(With(Starting), Lost), "^starting "),
         ["refused copy"] = (Red(With(), Lost with { IsLost = false, Why = "a filter" }), "^unassigned .*: a filter "),
         ["too many replicas"] = (Red(With(), Lost with { IsLost = false, MostCopies = 2 }), "^unassigned .*number_of_replicas.:1}"),
         ["no node for the only replica"] = (Red(With(), Lost with { IsLost = false, MostCopies = 1 }), "^unassigned .*explain$"),
         ["no more retries"] = (Red(With(), Lost with { IsLost = false, IsGivenUp = true }), "^unassigned .*Curl .*retry_failed"),
         ["recovering"] = (Red(With()), "^recovering "),
-        ["flood"] = (With(Full) with { ReadOnly = ["books"] }, "^disk-full! . read-only.*books.*VolumeSize to 40 in f, .*ProvisionInfra$"),
+        ["flood"] = (
+            With(Full) with { ReadOnly = ["books"] },
+            "^disk-full! . these indices are read-only.*books.*VolumeSize to 40 in f, .*ProvisionInfra$"),
         ["full group"] = (With(Full with { SizedBy = "hot" }, Full with { IsGrowing = true }), "^disk-full! .*nearly.*the group hot to 40"),
         ["full laptop"] = (With(Full with { IsOnAFolder = true, IsGrowing = true }), "^disk-full! .*free some space on this machine"),
         ["growing"] = (With(Full with { IsGrowing = true }), "^disk-growing .*Status$"),
@@ -94,7 +99,7 @@ public sealed class DiagnosisTests
         Assert.Equal((true, "a-B_1"), (refused.FindsNoMaster, refused.DataOf));
     }
 
-    /// <summary>Slots a to d, of which the first three are masters. Those that are not given are members.</summary>
+    /// <summary>Returns the symptoms of a cluster with slots a to d, where a to c are master-eligible. Omitted slots are healthy.</summary>
     private static Symptoms With(params SlotSymptoms[] slots) => new("q", "f",
     [
         .. "abcd".Select((name, place) =>

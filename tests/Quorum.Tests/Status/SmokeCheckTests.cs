@@ -20,7 +20,7 @@ public sealed class SmokeCheckTests
     private static readonly Fault[] Faults =
     [
         new("a node on another UUID", "one-cluster-uuid", "uuid-2: es-c1", s => Root(s, new RootInfo("es-c1", "uuid-2"))),
-        new("a silent node", "one-cluster-uuid", "10.0.0.c:9200 does not answer: refused", s => Root(s, new Failed("refused"))),
+        new("a silent node", "one-cluster-uuid", "10.0.0.c:9200 does not respond: refused", s => Root(s, new Failed("refused"))),
         new("a node that has not joined", "one-cluster-uuid", "has not joined", s => Root(s, new RootInfo("es-c1", "_na_"))),
         new(
             "no node asked",
@@ -46,7 +46,7 @@ public sealed class SmokeCheckTests
             s => s with { Nodes = More(s.Nodes, node => node with { Id = "id-y" }) }),
         new("another version", "version", "es-b1 runs 8.16.0, expected 8.17.2", s => B1(s, node => node with { Version = "8.16.0" })),
         new("another digest", "image-digest", "es-a1 runs sha256:bbbb", s => s, e => Task(e, task => task with { Digest = "sha256:bbbb" })),
-        new("an older revision", "image-digest", "es-a1 runs f-es-a1:3, its service wants f-es-a1:4", s => s,
+        new("an older revision", "image-digest", "es-a1 runs f-es-a1:3, but its service specifies f-es-a1:4", s => s,
             e => Task(e, task => task with { TaskDefinition = "f-es-a1:3" })),
         new(
             "a task that does not run",
@@ -58,7 +58,8 @@ public sealed class SmokeCheckTests
             e => Task(e, task => task with { DeploymentUnderWay = true })),
         new("two digests and none expected", "image-digest", "2 different digests", s => s,
             e => Task(e, task => task with { Digest = "sha256:bbbb" }) with { ImageDigest = null }),
-        new("a node in the wrong zone", "zones", "es-b1 says zone zx, its slot is in zb", s => B1(s, node => node with { Zone = "zx" })),
+        new("a node in the wrong zone", "zones", "es-b1 reports zone zx, but its slot is in zb",
+            s => B1(s, node => node with { Zone = "zx" })),
         new("no master", "master-elected", "no elected master", s => s with { Master = new(null) }),
         new("a master nobody could ask for", "master-elected", "503", s => s with { Master = new Failed("503") }),
         new("a master that does not vote", "voters-are-masters", "es-c1 should vote but does not", s => Voting(s, "id-a", "id-b")),
@@ -78,7 +79,7 @@ public sealed class SmokeCheckTests
             "flag is not set",
             Initial,
             e => e with { BootstrappedAt = null }),
-        new("a task stuck in the queue", "pending-tasks", "put-mapping waits for 120 s",
+        new("a task stuck in the queue", "pending-tasks", "put-mapping has been queued for 120 s",
             s => s with { PendingTasks = Reading.List(new PendingTask("put-mapping", TimeSpan.FromMinutes(2))) }),
         new("yellow", "health-green", "initializing: logs[0] replica unassigned (NODE_LEFT)", s => s with
         {
@@ -110,21 +111,22 @@ public sealed class SmokeCheckTests
             s => s with { Stats = Healthy.Stats(70), Settings = Healthy.Settings(Low, "40gb") }),
         new("disk above a ratio", "disk-below-low-watermark", "es-c1 uses 70 %",
             s => s with { Stats = Healthy.Stats(70), Settings = Healthy.Settings(Low, "0.6") }),
-        new("memory not locked", "memory-locked", "es-b1 asked for it", s => B1(s, node => node with { Mlockall = false })),
+        new("memory not locked", "memory-locked", "es-b1 sets memory_lock but could not lock memory",
+            s => B1(s, node => node with { Mlockall = false })),
         new("an expired certificate", "tls-expiry", "http.p12 expired 2026-11-23", s => Certificate(s, -1)),
         new("a certificate that expires soon", "tls-expiry", "http.p12 expires 2026-12-06", s => Certificate(s, 12)),
         new("no certificate told", "tls-expiry", "no node reported", s => s with { Certificates = Reading.List<CertificateInfo>() }),
-        new("a snapshot 3 days old", "snapshot-age", "s3/old is 72 h old, allowed 26 h", s => s with
+        new("a snapshot 3 days old", "snapshot-age", "s3/old is 72 h old, but the limit is 26 h", s => s with
         {
             Snapshots = Reading.List<SnapshotInfo>(
                 new("s3", "old", "SUCCESS", Healthy.Now.AddDays(-3)) { Policy = "quorum-nightly" },
                 new("s3", "new", "FAILED", Healthy.Now)),
         }),
-        new("no good snapshot", "snapshot-age", "no successful snapshot in s3",
+        new("no good snapshot", "snapshot-age", "no successful snapshot in repository s3",
             s => s with { Snapshots = Reading.List(new SnapshotInfo("s3", "new", "PARTIAL", Healthy.Now)) }),
-        new("only an empty snapshot", "snapshot-age", "no successful snapshot in s3 holds the whole cluster",
+        new("only an empty snapshot", "snapshot-age", "no successful snapshot in repository s3 contains the entire cluster",
             s => s with { Snapshots = Reading.List(new SnapshotInfo("s3", "empty", "SUCCESS", Healthy.Now)) }),
-        new("a fresh snapshot of another index", "snapshot-age", "allowed 26 h; no newer one holds", s => s with
+        new("a fresh snapshot of another index", "snapshot-age", "but the limit is 26 h; no newer snapshot contains", s => s with
         {
             Snapshots = Reading.List<SnapshotInfo>(
                 new("s3", "old", "SUCCESS", Healthy.Now.AddDays(-3)) { Policy = "quorum-nightly" },
@@ -217,11 +219,11 @@ public sealed class SmokeCheckTests
         SmokeChecks.All.Select(check => check.Name).Except(Faults.SelectMany(fault => fault.Fails.Split(','))));
 
     [Theory]
-    [InlineData("image-digest", "ECS was not asked")]
+    [InlineData("image-digest", "ECS was not queried")]
     [InlineData("no-shutdown-records", "does not have it")]
     [InlineData("copies-in-two-zones", "no shard yet")]
     [InlineData("memory-locked", "is not set")]
-    [InlineData("max-map-count", "loopback only")]
+    [InlineData("max-map-count", "only on loopback")]
     [InlineData("clock-skew", "no node reported its time")]
     [InlineData("tls-expiry", "plain HTTP")]
     [InlineData("disk-below-low-watermark", "no node reported")]
@@ -258,15 +260,16 @@ public sealed class SmokeCheckTests
     /// <summary>Each looks like a fault and is none.</summary>
     private static readonly (string Check, string Found, Func<SmokeObservation, SmokeObservation> Seen)[] Harmless =
     [
-        ("no-initial-master-nodes", "Pass: no node has it", s => B1(s, node => node.With("cluster.initial_master_nodes", ""))),
+        ("no-initial-master-nodes", "Pass: no node has cluster.initial_master_nodes",
+            s => B1(s, node => node.With("cluster.initial_master_nodes", ""))),
         ("voters-are-masters", "Pass: 3 voters", s => s with { Nodes = More(More(s.Nodes, OnlyData), OnlyData) }),
         ("image-digest", "Pass: all tasks run sha256:aaaa", s => s),
         ("zones", "Pass: za: 1, zb: 1, zc: 1", s => s),
-        ("clock-skew", "Pass: 2 nodes within 1 s", s => s with
+        ("clock-skew", "Pass: the clocks of 2 nodes agree within 1 s", s => s with
         {
             Stats = Healthy.Stats(40, n => n with { Clock = n.Name == "es-b1" ? null : n.Name == "es-a1" ? Healthy.Now : n.Clock }),
         }),
-        ("max-map-count", "Skip: not visible on es-b1", s => B1(s, node => node.With("discovery.type", "single-node"))),
+        ("max-map-count", "Skip: cannot be verified on es-b1", s => B1(s, node => node.With("discovery.type", "single-node"))),
     ];
 
     private static NodeInfo OnlyData(NodeInfo node) => node with { Id = "id-d", Name = "es-d1", Roles = ["data"] };

@@ -39,7 +39,7 @@ public sealed class PreflightTests
     public void Roll_TheTwoLeftOutByName_GoesOnAndSaysSo()
     {
         var fact = Require(Broken, Preflight.BeforeTheRoll, "secrets", "log-stream");
-        Assert.Equal("hold: execution-role; not checked: image, kms-key, bastion; left out by name: secrets, log-stream", fact.Value);
+        Assert.Equal("passed: execution-role; not checked: image, kms-key, bastion; skipped on request: secrets, log-stream", fact.Value);
         Assert.DoesNotContain(said, step => step.Item == "secrets");
     }
 
@@ -47,10 +47,10 @@ public sealed class PreflightTests
     public void FirstChange_WithCredentialsOfAnotherAccount_IsRefused()
     {
         Assert.Contains(
-            "999999999999, DeployAccount is 000000000000",
+            "999999999999, but DeployAccount is 000000000000",
             Assert.Throws<StageException>(() => Require(Broken, Preflight.BeforeTheFirstChange)).Message);
         Assert.Equal(
-            "hold: account, not-root", Require(Broken with { Caller = "000000000000" }, Preflight.BeforeTheFirstChange).Value);
+            "passed: account, not-root", Require(Broken with { Caller = "000000000000" }, Preflight.BeforeTheFirstChange).Value);
     }
 
     [Fact]

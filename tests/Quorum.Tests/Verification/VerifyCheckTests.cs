@@ -43,7 +43,7 @@ public sealed class VerifyCheckTests
         new(
             "credentials of another account",
             "account",
-            "999999999999, DeployAccount is 000000000000",
+            "999999999999, but DeployAccount is 000000000000",
             f => f with { Caller = "999999999999" }),
         new(
             "expired credentials",
@@ -65,7 +65,7 @@ public sealed class VerifyCheckTests
             LogStream = new Skipped("no role"),
         }),
         new("an image that is gone", "image", "not in ECR", f => f with { Image = new Failed("r/es@sha256:1 is not in ECR") }),
-        new("an image for another processor", "image", "is for linux/arm64, the slots run linux/amd64",
+        new("an image for another processor", "image", "is for linux/arm64, but the slots run linux/amd64",
             f => f with { Image = new ImageFact("r/es@sha256:1", ["linux/arm64"]) }),
         new("a missing parameter", "secrets", "/q/key (QUORUM_KEY of es-a1) does not exist",
             f => f with { Secrets = Reading.List([.. f.Secrets.Value!, new SecretFact("/q/key", "QUORUM_KEY of es-a1", false, false)]) }),
@@ -78,7 +78,7 @@ public sealed class VerifyCheckTests
             f => f with { LogStream = new Failed("The log group does not exist.") }),
         new("a slot that is not registered", "slots-registered", "quorum.slot = es-b1",
             f => f with { ContainerInstances = Reading.List(f.ContainerInstances.Value![0]) }),
-        new("two instances of one slot", "slots-registered", "2 container instances say that they are es-a1",
+        new("two instances of one slot", "slots-registered", "2 container instances are registered as slot es-a1",
             f => f with { ContainerInstances = Twice(f.ContainerInstances) }),
         new("an instance that drains", "slots-registered", "es-a1 is DRAINING", f => Instance(f, i => i with { Status = "DRAINING" })),
         new(
@@ -87,7 +87,7 @@ public sealed class VerifyCheckTests
             "es-a1 (i-1) is not connected",
             f => Instance(f, i => i with { AgentConnected = false })),
         new("an old agent", "agents-recent", "es-a1 has agent 1.51.0", f => Instance(f, i => i with { AgentVersion = "1.51.0" })),
-        new("no room for the task", "capacity", "es-a1 has 2048 CPU units and 6000 MiB free, its task needs 0 and 7000",
+        new("no room for the task", "capacity", "es-a1 has 2048 CPU units and 6000 MiB free, but its task needs 0 CPU units and 7000 MiB",
             f => Instance(f, i => i with { FreeMemory = 6000 })),
         new(
             "an instance without a profile",
@@ -97,7 +97,7 @@ public sealed class VerifyCheckTests
         new(
             "an instance in another zone",
             "instance-profiles",
-            "es-a1 runs in zx, its slot is in za",
+            "es-a1 runs in zx, but should be in za",
             f => Machine(f, m => m with { Zone = "zx" })),
         new("a slot without an instance", "instance-profiles", "es-a1 has no running instance",
             f => f with { Machines = Reading.List(f.Machines.Value![1]) }),
@@ -118,7 +118,7 @@ public sealed class VerifyCheckTests
             f => f with { Routes = Reading.List(new RouteFact("subnet-a", "", "")) }),
         new("a port that somebody opened", "firewall", "lets 0.0.0.0/0 in",
             f => f with { ForeignRules = new ForeignRules(["sg-slots lets 0.0.0.0/0 in"], 0) }),
-        new("a NAT gateway that is gone", "subnets-routable", "nat-1, which is a blackhole",
+        new("a NAT gateway that is gone", "subnets-routable", "nat-1 is in state blackhole",
             f => f with { Routes = Reading.List(new RouteFact("subnet-a", "nat-1", "blackhole")) }),
         new(
             "a bastion that lost its connection",
@@ -187,9 +187,9 @@ public sealed class VerifyCheckTests
     public void Quota_AnInstanceIsMissing_SaysHowManyAndWhereTheQuotaStands()
     {
         var quota = Judge("quotas", Good with { Machines = Reading.List(Good.Machines.Value![0]) });
-        Assert.StartsWith("es-b1 has no running instance; 4 vCPU more are needed", quota.Evidence);
+        Assert.StartsWith("es-b1 has no running instance; 4 more vCPUs are needed", quota.Evidence);
         Assert.Contains("--quota-code L-1216C47A", quota.Evidence);
-        Assert.Contains("6 vCPU", Judge("quotas", Good with { Machines = Reading.List<MachineFact>() }).Evidence);
+        Assert.Contains("6 more vCPUs", Judge("quotas", Good with { Machines = Reading.List<MachineFact>() }).Evidence);
         Assert.Equal(Verdict.Skip, Judge("quotas", Good with { Machines = new Failed("denied") }).Verdict);
     }
 }

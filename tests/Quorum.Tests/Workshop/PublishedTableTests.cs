@@ -4,7 +4,10 @@ using Quorum.Tests.Images;
 
 namespace Quorum.Workshop.Tests;
 
-/// <summary>No figure is judged here. <c>./build.sh Bench --bench-publish</c> writes the table, also of single points.</summary>
+/// <summary>
+/// Tests the structure of the benchmark table, but not its figures. <c>./build.sh Bench --bench-publish</c> writes the table, and can also
+/// update individual benchmarks.
+/// </summary>
 public sealed class PublishedTableTests
 {
     private static readonly string Root = Repository.Root, Bench = Path.Combine(Root, "workshop", "Bench");
@@ -29,7 +32,7 @@ public sealed class PublishedTableTests
         Assert.All(points, point =>
         {
             var source = File.ReadAllText(Path.Combine(Bench, $"{point.Groups[2]}.cs"));
-            // What a row adds in brackets may be measured.
+            // Ignore the part of a row's label in parentheses, because it may contain a measured value.
             var rows = lines[point.Groups[1].Value].Where(line => !line.Contains("`: **"))
                 .Select(row => Regex.Split(row, @"\| | \|| \(")[1]);
             Assert.NotEmpty(rows);

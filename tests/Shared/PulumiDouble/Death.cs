@@ -4,7 +4,7 @@ using Quorum.Clients.Aws;
 
 namespace Quorum.PulumiDouble;
 
-/// <summary>Kills this process just after the call for the resource that <c>PULUMI_DOUBLE_DIES_AFTER</c> names.</summary>
+/// <summary>Kills this process right after the API call for the resource specified in <c>PULUMI_DOUBLE_DIES_AFTER</c>.</summary>
 internal sealed class Death(LocalAccessKey key)
     : DelegatingHandler(new SigningHandler(key, Caller.Region, "quorum") { InnerHandler = new SocketsHttpHandler { UseProxy = false } })
 {

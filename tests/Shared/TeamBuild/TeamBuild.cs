@@ -4,7 +4,7 @@ using Nuke.Common.IO;
 using Quorum.Build.Engine;
 using Quorum.Foundation;
 
-/// <summary>A build with targets and parameters of its own, which prints what the engine has put into them.</summary>
+/// <summary>A build with custom targets and parameters. It prints the values that Nuke assigned to the parameters.</summary>
 sealed class TeamBuild : CompanyBuild, IChat
 {
     [Parameter] readonly DayOfWeek? Day;

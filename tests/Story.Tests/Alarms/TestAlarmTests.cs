@@ -14,7 +14,7 @@ using Quorum.Verification;
 
 namespace Quorum.Stories.Alarms;
 
-/// <summary>The law: <c>TestAlarm</c> succeeds exactly when every address has got the alarm.</summary>
+/// <summary>Tests that <c>TestAlarm</c> succeeds if and only if every address has received the alarm.</summary>
 [FromNothing]
 public sealed class TestAlarmTests : Story
 {
@@ -45,7 +45,9 @@ public sealed class TestAlarmTests : Story
         await Assert.ThrowsAsync<RefusedPortException>(() => CloudWatchCall.SendAsync(workflow.Aws, "SetAlarmState", silenced, default));
     }
 
-    /// <summary>Each failure follows a success, which is still in the alarm's history and must not count.</summary>
+    /// <summary>
+    /// Runs each failing case after a successful one, to check that an earlier success in the alarm's history is ignored.
+    /// </summary>
     [Fact]
     public async Task Alarm_WithEachPolicyAndKey_ArrivesOrSaysWhyNot()
     {

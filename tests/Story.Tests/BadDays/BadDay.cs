@@ -5,14 +5,15 @@ using static Quorum.Testing.PromiseBrokenException;
 namespace Quorum.Stories.BadDays;
 
 /// <summary>
-/// One row of the table of bad days. <paramref name="SetUp"/> spoils a settled cluster. Then a <see cref="Follower"/> runs only what is
-/// printed, and must end with a green cluster that has its documents and nothing left over.
+/// A failure scenario. <paramref name="SetUp"/> breaks a healthy cluster, and a <see cref="Follower"/> then follows the printed advice.
+/// Afterwards the cluster must be green, have all its documents and have no leftovers.
 /// </summary>
-/// <remarks>The table is every static field of type <c>BadDay[]</c> in this project, so a new file of rows needs no entry here.</remarks>
-/// <param name="Story">What has happened, in a few words.</param>
+/// <remarks>Every public static <c>BadDay[]</c> field in this project is found by reflection, so new scenarios need no
+/// registration.</remarks>
+/// <param name="Story">A short description of what went wrong.</param>
 internal sealed record BadDay(string Name, string Story, Func<Lab, Task> SetUp)
 {
-    /// <summary>Far above what any day needs. A day that hangs becomes a failure with what it printed.</summary>
+    /// <summary>A time limit far above what any scenario needs. A scenario that hangs fails and reports its output.</summary>
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(10);
 
     public static IReadOnlyList<BadDay> All => field ??=
@@ -23,53 +24,56 @@ internal sealed record BadDay(string Name, string Story, Func<Lab, Task> SetUp)
             .SelectMany(rows => (BadDay[])rows.GetValue(null)!),
     ];
 
-    /// <summary>Its page in <c>docs/runbooks</c>, without the extension. The set-up must cause that page's trouble.</summary>
+    /// <summary>
+    /// The name of the scenario's page in <c>docs/runbooks</c>, without the extension. The set-up must cause the problem that the page
+    /// describes.
+    /// </summary>
     public string? Runbook { get; init; }
 
-    /// <summary><c>TestContainers</c> plays it too, as <c>day-NAME</c>.</summary>
+    /// <summary>Whether <c>TestContainers</c> also runs the scenario on real nodes, under the name <c>day-NAME</c>.</summary>
     public bool OnRealNodes { get; init; }
 
-    /// <summary>What the parameters file has before the first deployment. The default is three slots.</summary>
+    /// <summary>The values to set in the parameters file before the first deployment. By default, the cluster has three slots.</summary>
     public (string Name, string Value)[] Parameters { get; init; } = [];
 
     public Shape Shape => Shape.Settled.With(Parameters);
 
-    /// <summary>It plays a whole law, so <c>Test</c> leaves it to CI.</summary>
+    /// <summary>Whether the scenario runs an entire property test. <c>Test</c> leaves such slow scenarios to CI.</summary>
     public bool IsLong { get; init; }
 
-    /// <summary>What memory cannot show of this day; null for most.</summary>
+    /// <summary>The reason why the scenario needs real processes, or null if it can run in memory.</summary>
     public string? NeedsProcess { get; init; }
 
     /// <summary>The follower's first command.</summary>
     public string Begins { get; init; } = "Status";
 
-    /// <summary>What a person does by hand, once, when the advice that is followed has these words.</summary>
+    /// <summary>Manual steps. Each step runs once, when the advice being followed contains its words.</summary>
     public (string Words, Func<Lab, Task> Do)[] ByHand { get; init; } = [];
 
-    /// <summary>Advice with these words is for another case than this day's, so the next line is followed.</summary>
+    /// <summary>Phrases that mark advice which does not apply to this scenario. The follower skips lines that contain them.</summary>
     public string[] PassesOver { get; init; } = [];
 
-    /// <summary>The follower runs only the first command of each advice, and then looks at <c>Status</c> again.</summary>
+    /// <summary>Whether the follower runs only the first command in each line of advice before running <c>Status</c> again.</summary>
     public bool IsForgetful { get; init; }
 
-    /// <summary>Is told each command before the follower runs it, for example to look before a confirmation.</summary>
+    /// <summary>A callback that runs before each of the follower's commands, e.g. to check the cluster before a confirmation.</summary>
     public Func<Lab, string, Task>? BeforeEach { get; init; }
 
-    /// <summary>Regular expressions. Each must match what was printed, the set-up's commands included.</summary>
+    /// <summary>Regular expressions that must all match the output, which includes the output of the set-up.</summary>
     public string[] Prints { get; init; } = [];
 
-    /// <summary>Regular expressions of which none may match.</summary>
+    /// <summary>Regular expressions that must not match the output.</summary>
     public string[] NeverPrints { get; init; } = [];
 
-    /// <summary>How many each index has in the end.</summary>
+    /// <summary>The number of documents that each index must have at the end.</summary>
     public (string Index, int Count)[] Documents { get; init; } = [(Lab.Books, Lab.BookCount)];
 
-    /// <summary>Further checks of the end.</summary>
+    /// <summary>Additional checks of the final state.</summary>
     public Func<Lab, Task>? Afterwards { get; init; }
 
-    /// <returns>The commands that were followed, and how it ended.</returns>
-    /// <exception cref="PromiseBrokenException">With all that was printed.</exception>
-    /// <remarks>What was printed is kept in <c>artifacts/bad-days</c>.</remarks>
+    /// <returns>The commands that the follower ran, and the cluster's final state.</returns>
+    /// <exception cref="PromiseBrokenException">The scenario failed. The message includes all output.</exception>
+    /// <remarks>The output is saved in <c>artifacts/bad-days</c>.</remarks>
     public async Task<string> PlayAsync(Lab lab)
     {
         lab.Begin(Limit);
@@ -98,15 +102,15 @@ internal sealed record BadDay(string Name, string Story, Func<Lab, Task> SetUp)
         if (Runbook is null) return;
 
         var hasTrouble = RunbookTroubles.ByRunbook[Runbook];
-        var wrong = isThere ? "the set-up has not caused" : "the day has not ended";
-        Require(await hasTrouble(lab) == isThere, $"{wrong} the trouble of the runbook {Runbook}");
+        var wrong = isThere ? "the set-up did not cause" : "the advice did not fix";
+        Require(await hasTrouble(lab) == isThere, $"{wrong} the problem of the runbook {Runbook}");
     }
 
     private async Task RequireGoodEndAsync(Lab lab)
     {
         foreach (var words in Prints) Require(Regex.IsMatch(lab.Printed, words), $"nothing printed matches: {words}");
         foreach (var words in NeverPrints) Require(!Regex.IsMatch(lab.Printed, words), $"it printed: {Regex.Match(lab.Printed, words)}");
-        // ECS ends a deployment at the node's next health check, which a real node gets every 30 seconds.
+        // ECS completes a deployment only at the node's next health check, which runs every 30 seconds on a real node.
         var status = lab.IsReal ? await lab.UntilAsync(now => now.Deployments is []) : await lab.StatusAsync();
         var seen = string.Join("; ", [$"{status.Health}", .. status.Deployments, .. status.Errors]);
         Require(Lab.IsWhole(status), $"the cluster is not green with all its slots: {seen}");

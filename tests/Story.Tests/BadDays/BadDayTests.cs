@@ -2,7 +2,7 @@ using Quorum.Stories.Snapshots;
 
 namespace Quorum.Stories.BadDays;
 
-/// <summary>The table of bad days on simulated nodes. <c>QUORUM_DAYS=a+b</c> chooses rows.</summary>
+/// <summary>Runs the failure scenarios on simulated nodes. Set <c>QUORUM_DAYS=a+b</c> to run only the named scenarios.</summary>
 public sealed class BadDayTests
 {
     public static IEnumerable<TheoryDataRow<string>> Days =>
@@ -21,7 +21,7 @@ public sealed class BadDayTests
         await day.PlayAsync(lab);
     }
 
-    // A day ends with the cluster that it began with, so a lost region has a story of its own.
+    // The runbook for a lost region is tested separately, because these scenarios must finish on the cluster that they started with.
     [Fact]
     public void Runbooks_EachOfThem_IsARow() => Assert.Equal(
         Directory.GetFiles(Path.Combine(ProcessRun.Repository, "docs", "runbooks")).Select(Path.GetFileNameWithoutExtension)
@@ -47,7 +47,7 @@ public sealed class BadDayTests
     public void Advice_AsPrinted_IsReadAsAPersonCopiesIt(string printed, string commands) =>
         Assert.Equal(commands, string.Join('|', PrintedAdvice.First(printed)?.Commands ?? []));
 
-    /// <summary>Each commit plays half of the days, and Test an eighth.</summary>
+    /// <summary>Returns a scenario's tier. CI runs half of the scenarios for each commit, and Test runs an eighth.</summary>
     private static string TierOf(BadDay day, int row)
     {
         var later = Tier.InTurn(Tier.Ci, row, 2);

@@ -9,7 +9,7 @@ using static Quorum.Testing.PromiseBrokenException;
 
 namespace Quorum.Stories.BadDays;
 
-/// <summary>Days that begin with a restore whose runner has ended early.</summary>
+/// <summary>Scenarios that begin with an interrupted restore.</summary>
 internal static class BrokenRestoreDays
 {
     private const string Copy = $"quorum-refill-{Notes}";
@@ -49,7 +49,7 @@ internal static class BrokenRestoreDays
             await new WatchedIndex(lab, Notes).RequireSameDefinitionAsync();
             await lab.MustAsync("Status");
 
-            // The second run ends after Elasticsearch has replaced the index, and before that is compared.
+            // Interrupt the second run after Elasticsearch has replaced the index, but before Quorum verifies the index.
             Require(!(await lab.RunAsync(confirmed, interruptAt: " notes[0,1,2]")).Succeeded, "it was not interrupted");
             await RequireWritesHeldAsync(lab);
             await lab.MustAsync($"RestoreData --restore-indices {Lab.Books} --restore-prefix old-");
@@ -72,7 +72,7 @@ internal static class BrokenRestoreDays
         },
     ];
 
-    /// <summary>Leaves the record of a restore from the first of two snapshots, as a release wrote it.</summary>
+    /// <summary>Takes two snapshots, and leaves a stale restore record for the first snapshot in an earlier release's format.</summary>
     private static async Task OutliveRecordAsync(Lab lab)
     {
         var notes = await SaveNotesAsync(lab);
@@ -83,7 +83,8 @@ internal static class BrokenRestoreDays
     }
 
     /// <summary>
-    /// Takes the steps of a release by hand: the copy, the record, the empty shards, and one document.
+    /// Reproduces an earlier release's interrupted repair: restores the temporary copy, writes the record, allocates empty shards and
+    /// writes one document.
     /// </summary>
     private static async Task HalfRefillAsync(Lab lab)
     {
@@ -103,7 +104,7 @@ internal static class BrokenRestoreDays
                 """);
         await lab.SendAsync("GET", "/_cluster/health?wait_for_status=green&timeout=60s");
 
-        // A client's write is newer than the snapshot, though its version is lower. It must stay.
+        // The repair must keep this write. It is newer than the snapshot, although its version number is lower.
         var id = notes.IdsOfFirstShard(Saved).Select(int.Parse).First(id => id % 5 != 0);
         await notes.WriteAsync(id, id, version: 2);
         await notes.AmendAsync(Saved, $"{id}");

@@ -4,7 +4,7 @@ using static Quorum.Testing.PromiseBrokenException;
 
 namespace Quorum.Stories.BadDays;
 
-/// <summary>Days on which slots, volumes or disks fail.</summary>
+/// <summary>Scenarios in which slots, volumes or disks fail.</summary>
 internal static class ClusterDays
 {
     private const string Password = "refuses the pipeline's password";
@@ -20,7 +20,12 @@ internal static class ClusterDays
         })
         {
             OnRealNodes = true,
-            NeverPrints = ["in time", "problem: .*(does not start|cannot join|has not joined)", @"\A[^$]*\$[^$]*(is silent|problem)"],
+            NeverPrints =
+            [
+                "in time|the request timed out",
+                "problem: .*(does not start|cannot join|has not joined)",
+                @"\A[^$]*\$[^$]*(is silent|problem)",
+            ],
         },
         new("other-clusters-volume", "after Destroy and Deploy, a slot gets a volume of the earlier cluster", GiveEarlierVolumeAsync)
         {
@@ -32,7 +37,7 @@ internal static class ClusterDays
         new("masters-deleted", "Destroy deleted only the masters' volumes, and Deploy makes a new cluster", DeleteMastersAsync)
         {
             Parameters = [("SlotsPerZone", "2")],
-            Prints = ["problem: es-a2-data.* the data of an earlier cluster"],
+            Prints = ["problem: the data on es-a2-data.* belongs to an earlier cluster"],
             NeverPrints = ["there is no data yet", "WipeSlot"],
         },
         new("voters-down", "two voters are stopped, and the third node restarts", async lab =>
@@ -66,7 +71,7 @@ internal static class ClusterDays
         {
             Runbook = "quorum-lost",
             OnRealNodes = true,
-            Prints = ["problem: the quorum is lost for good", @"2 of 3 masters .*\(es-a1, es-b1\)"],
+            Prints = ["problem: the quorum is permanently lost", @"2 of 3 masters .*\(es-a1, es-b1\)"],
             NeverPrints = [Password, "master none +0 copies"],
             Afterwards = lab => Task.Run(() => Require(
                 Directory.GetDirectories(lab.At(".nuke/temp/local/local/volumes/es-c1")).Length > 0, "the surviving volume is gone")),
@@ -79,9 +84,9 @@ internal static class ClusterDays
         {
             Runbook = "disk-full",
             OnRealNodes = true,
-            // A real node's volume is a folder of this machine, which gets its room back instead of growing.
+            // A real node's volume is a local folder that cannot grow, so the test frees space instead.
             ByHand = [("set VolumeSize", lab => lab.IsReal ? lab.StrikeAsync("es-a1", "free") : Task.CompletedTask)],
-            Prints = ["problem: read-only, so writes get 429: .*books", "set VolumeSize to 40 in"],
+            Prints = ["problem: these indices are read-only and reject writes with 429: .*books", "set VolumeSize to 40 in"],
             NeverPrints = ["VolumeSize to 80"],
             Afterwards = lab => lab.UntilAsync(async () => !await IsReadOnlyAsync(lab)),
         },
@@ -96,8 +101,8 @@ internal static class ClusterDays
         })
         {
             Runbook = "zone-lost",
-            ByHand = [("expects the zone back", lab => lab.AskCloudAsync(HttpMethod.Put, $"zones/{lab.Settings.Region}c"))],
-            Prints = ["problem: no instance for es-c1", "put fallbackInstanceTypes="],
+            ByHand = [("expects the zone to recover", lab => lab.AskCloudAsync(HttpMethod.Put, $"zones/{lab.Settings.Region}c"))],
+            Prints = ["problem: no instance for es-c1", "set \"fallbackInstanceTypes\": "],
         },
         new("volume-damaged", "a slot's volume does not mount on its next instance", async lab =>
         {
@@ -107,8 +112,8 @@ internal static class ClusterDays
         })
         {
             Runbook = "slot-lost",
-            Prints = ["problem: es-c1 cannot use its volume", "which is kept with the tag quorum:former-slot"],
-            NeverPrints = ["no instance"],
+            Prints = ["problem: es-c1 cannot use its volume", "the volume is kept with the tag quorum:former-slot"],
+            NeverPrints = ["no instance", "is still waiting for a new instance"],
         },
     ];
 
@@ -151,6 +156,6 @@ internal static class ClusterDays
         Require(!(await lab.RunAsync("Deploy")).Succeeded, "Deploy did not notice the slot");
     }
 
-    /// <summary>With the files' owners.</summary>
+    /// <summary>Copies a folder and preserves file ownership.</summary>
     private static void Copy(string from, string to) => ProcessRun.Must("cp", "-a", $"{from}/.", to);
 }

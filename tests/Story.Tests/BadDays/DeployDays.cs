@@ -3,7 +3,7 @@ using Quorum.Testing.Machine;
 
 namespace Quorum.Stories.BadDays;
 
-/// <summary>Days on which a deployment goes wrong.</summary>
+/// <summary>Scenarios in which a deployment goes wrong.</summary>
 internal static class DeployDays
 {
     private const string Change = "indices.recovery.max_bytes_per_sec: 71mb";
@@ -24,26 +24,26 @@ internal static class DeployDays
         {
             Runbook = "runner-died",
             ByHand = [("wait", lab => lab.Clock.Delay(new LockPolicy().Expiry, lab.Cancellation))],
-            Prints = ["problem: a change is under way\nwhy: .*the record has Deploy", "also: es-a1 stopped"],
+            Prints = ["problem: a change is under way\nwhy: .*the latest unfinished command is Deploy", "also: es-a1 stopped"],
         },
         new("roll-cancelled", "Ctrl+C ends a roll halfway", lab =>
         {
             lab.Configure(Change);
-            return lab.RunAsync("Deploy", interruptAt: "back, recovered");
+            return lab.RunAsync("Deploy", interruptAt: "rejoined and recovered");
         })
         {
-            Prints = ["cancelled between two steps|It was interrupted", "problem: .*(stopped|not finished)"],
+            Prints = ["cancelled between two steps|The command was interrupted", "problem: .*(stopped|not finished)"],
         },
         new("stuck-roll", "an index wants more copies than there are nodes, so a roll waits for green", async lab =>
         {
             await ReplicateAsync(lab, 3);
             lab.Configure(Change);
-            await lab.RunAsync("Deploy", interruptAt: "waiting by rule green");
+            await lab.RunAsync("Deploy", interruptAt: "waiting because of rule green");
         })
         {
             Runbook = "stuck-roll",
             ByHand = [("correct it", lab => ReplicateAsync(lab, 1))],
-            Prints = [@"problem: copies of books\[\d\] have no node"],
+            Prints = [@"problem: copies of books\[\d\] are unassigned"],
             Afterwards = lab => lab.MustAsync("Deploy"),
         },
         new("version-fails", "the first slot does not start with a new version", lab =>

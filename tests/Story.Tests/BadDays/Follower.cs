@@ -3,23 +3,23 @@ using static Quorum.Testing.PromiseBrokenException;
 namespace Quorum.Stories.BadDays;
 
 /// <summary>
-/// Somebody who knows nothing of the day. They follow the first advice of <c>Status</c>, and of each command that fails. After a command
-/// that succeeds they run <c>Status</c> again, until it advises nothing.
+/// Simulates an operator who does not know what went wrong. The operator follows the first line of advice from <c>Status</c> or from a
+/// failed command, and runs <c>Status</c> again after each success until no advice is left.
 /// </summary>
 internal sealed class Follower(Lab lab, BadDay day)
 {
     private const string Status = "Status";
 
-    /// <summary>Advice that comes back this often does not help.</summary>
+    /// <summary>The maximum number of times that the same command may be advised before the advice counts as a loop.</summary>
     private const int MostTries = 3;
 
     private readonly List<string> _followed = [];
     private readonly List<(string Words, Func<Lab, Task> Do)> _byHand = [.. day.ByHand];
 
-    /// <summary>A line of advice that is not followed, because the work is done when it comes.</summary>
+    /// <summary>A line of advice at which the follower stops, because the work is already done when that line appears.</summary>
     public string? EndsAt { get; init; }
 
-    /// <summary>Runs a command in the place of the lab's administrator, for example with a role.</summary>
+    /// <summary>Overrides how commands are run, for example to use an IAM role instead of the lab's administrator.</summary>
     public Func<string, Task<LabRun>>? Run { get; init; }
 
     /// <returns>The commands that were run.</returns>
@@ -54,7 +54,7 @@ internal sealed class Follower(Lab lab, BadDay day)
 
     private async Task<LabRun> RunAsync(string command)
     {
-        // Status advises itself while only time helps.
+        // Status advises running Status again when the only fix is to wait.
         if (IsStatus(command) && _followed is [.., var last] && IsStatus(last)) await lab.PauseAsync();
         else _followed.Add(command);
         Require(IsStatus(command) || _followed.Count(each => each == command) <= MostTries, $"the advice goes round in circles: {command}");

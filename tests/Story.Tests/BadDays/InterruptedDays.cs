@@ -5,14 +5,14 @@ using static Quorum.Testing.PromiseBrokenException;
 
 namespace Quorum.Stories.BadDays;
 
-/// <summary>Days on which a command is interrupted, and the record of what is under way leads to its end.</summary>
+/// <summary>Scenarios in which a command is interrupted, and the record of unfinished commands shows how to finish it.</summary>
 internal static class InterruptedDays
 {
     private const string Bad = "indices.recovery.max_bytes_per_sec: 73mb";
     private const string Other = "indices.recovery.max_bytes_per_sec: 74mb";
-    private const string FirstSlotIsBack = "back, recovered";
+    private const string FirstSlotIsBack = "rejoined and recovered";
 
-    /// <summary>What each day's cluster ran before the day.</summary>
+    /// <summary>The revisions that each lab's cluster ran before its scenario began.</summary>
     private static readonly ConditionalWeakTable<Lab, string> Good = [];
 
     public static readonly BadDay[] All =
@@ -43,7 +43,7 @@ internal static class InterruptedDays
             [
                 "Nothing was changed, because Rollback is not finished",
                 "would drop the unfinished Rollback",
-                "drops the unfinished Rollback",
+                "abandons the unfinished Rollback",
             ],
             Afterwards = lab => RequireGoodRevisionsAsync(lab, "the Rollback"),
         },
@@ -58,14 +58,14 @@ internal static class InterruptedDays
         },
         new("drill-died", "the runner of a drill dies while a node is paused", async lab =>
         {
-            await lab.RunAsync("Drill --drill-kind pause --drill-slot es-b1 --write-probe", interruptAt: "striking");
+            await lab.RunAsync("Drill --drill-kind pause --drill-slot es-b1 --write-probe", interruptAt: "injecting the fault");
 
-            // Ctrl+C lets the drill mend its damage, which a runner that dies cannot do.
+            // Pause the node again. After Ctrl+C the drill repairs its damage, but a runner that died would not.
             await lab.StrikeAsync("es-b1", "pause");
             await lab.UntilAsync(status => !Lab.IsWhole(status));
         })
         {
-            Prints = ["problem: Drill --drill-kind pause .* is not finished", "ended the interrupted drill"],
+            Prints = ["problem: Drill --drill-kind pause .* is not finished", "cleaned up after the interrupted drill"],
         },
         new("nothing-begun", "commands are refused, or only say what they would do", RefuseAsync)
         {
@@ -98,10 +98,10 @@ internal static class InterruptedDays
             Require(!(await lab.RunAsync(command)).Succeeded, $"{command} was not refused");
         await lab.MustAsync("RotateSecrets --dry-run");
 
-        // The image is pushed and the revisions are registered before the rule is asked.
+        // This deployment pushes the image and registers the revisions before a safety rule refuses it.
         await lab.FillAsync("single", documents: 1, replicas: 0);
         lab.Configure(Bad);
-        Require(!(await lab.RunAsync("Deploy")).Succeeded, "no rule stood in the way");
+        Require(!(await lab.RunAsync("Deploy")).Succeeded, "no rule blocked the deployment");
         await lab.SendAsync("DELETE", "/single");
     }
 
@@ -115,7 +115,7 @@ internal static class InterruptedDays
         Require(now == good, $"after {after} the slots run {now}, and the good revisions are {good}");
     }
 
-    /// <summary>A new cluster has the first user of each pair, so one rotation leaves only the second.</summary>
+    /// <summary>Checks that exactly one rotation took place. A new cluster's users end in -a, and one rotation replaces them all.</summary>
     private static async Task RequireOneRotationAsync(Lab lab)
     {
         var users = JsonNode.Parse(await lab.SendAsync("GET", "/_security/user"))!.AsObject().Select(user => user.Key);

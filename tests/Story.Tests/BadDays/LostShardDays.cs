@@ -4,7 +4,7 @@ using static Quorum.Testing.PromiseBrokenException;
 
 namespace Quorum.Stories.BadDays;
 
-/// <summary>Days on which an index loses shards. What could be read before must read the same afterwards.</summary>
+/// <summary>Scenarios in which an index loses shards. Data that was readable before the repair must be unchanged afterwards.</summary>
 internal static class LostShardDays
 {
     public const string Notes = "notes";
@@ -23,7 +23,7 @@ internal static class LostShardDays
         })
         {
             OnRealNodes = true,
-            Prints = ["cannot be refilled: its mapping leaves fields out of _source"],
+            Prints = ["cannot be repaired in place: its mapping leaves fields out of _source"],
             Afterwards = async lab =>
             {
                 await new WatchedIndex(lab, Notes).RequireDocumentsAsync(lostAs: null);
@@ -55,7 +55,7 @@ internal static class LostShardDays
         })
         {
             OnRealNodes = true,
-            Prints = [@"loses +for good every write and delete in notes\[", "and its other shards kept their"],
+            Prints = [@"loses +every write and delete in notes\[.*, permanently", "and its other shards kept their"],
             Afterwards = RequireMendedAsync,
         },
         new("rolled-over-lost", "an index loses its only shard after it was rolled over", async lab =>
@@ -135,7 +135,8 @@ internal static class LostShardDays
         })
         {
             OnRealNodes = true,
-            Prints = ["if it is only detached", "First look for a volume", $"--confirm {Lab.ClusterName}"],
+            Prints =
+                ["if it is only detached", "First check whether the lost data is on a detached volume", $"--confirm {Lab.ClusterName}"],
             Afterwards = lab => new WatchedIndex(lab, Notes).RequireDocumentsAsync(lostAs: Last),
         },
         new("outdated-copy", "only a copy survives that has missed two writes", async lab =>
@@ -150,7 +151,7 @@ internal static class LostShardDays
         })
         {
             OnRealNodes = true,
-            Prints = [@"has an outdated one of notes\[0\]", "or, if it was out of the cluster before"],
+            Prints = [@"has an outdated copy of notes\[0\]", "or, if that copy left the cluster before"],
             NeverPrints = ["routing_table"],
             Documents = [(Notes, 60)],
             Afterwards = lab => new WatchedIndex(lab, Notes).RequireCopyAsync(Notes),
@@ -166,14 +167,14 @@ internal static class LostShardDays
         })
         {
             OnRealNodes = true,
-            Prints = [@"got \d+ documents back[^$]*no snapshot has all shards of today's young"],
+            Prints = [@"got \d+ documents back[^$]*no snapshot has all shards of the current index young"],
             Documents = [("young", 0)],
             Afterwards = RequireMendedAsync,
         },
         new("backing-index", "the write index of a data stream loses a shard", LoseShardOfStreamAsync)
         {
             OnRealNodes = true,
-            Prints = [@"Mend \.ds-events-"],
+            Prints = [@"Repair \.ds-events-"],
             Afterwards = async lab =>
             {
                 await RequireMendedAsync(lab, await BackingIndexAsync(lab));
@@ -182,8 +183,8 @@ internal static class LostShardDays
         },
     ];
 
-    /// <summary>Makes an index of three shards and 30 documents, and takes a snapshot.</summary>
-    /// <param name="mappings">Members of its mappings, each with a comma after it.</param>
+    /// <summary>Creates an index with three shards and 30 documents, and takes a snapshot.</summary>
+    /// <param name="mappings">Additional JSON members for the index's mappings, each followed by a comma.</param>
     public static async Task<WatchedIndex> SaveNotesAsync(Lab lab, string mappings = "")
     {
         var notes = new WatchedIndex(lab, Notes);

@@ -3,7 +3,9 @@ using Quorum.Aws;
 
 namespace Quorum.Stories.BadDays;
 
-/// <summary>Makes the call of an <c>aws ec2</c> command in a line of advice. The line must say that it takes an administrator.</summary>
+/// <summary>
+/// Runs the <c>aws ec2</c> command from a line of advice through the SDK. The line must state that an administrator has to run it.
+/// </summary>
 internal static partial class PrintedEc2Call
 {
     [GeneratedRegex(@"as an administrator: aws ec2 (?<call>[a-z-]+) (?<options>[^;]*) --region (?<region>[a-z0-9-]+);")]

@@ -6,7 +6,7 @@ using static Quorum.Testing.PromiseBrokenException;
 
 namespace Quorum.Stories.BadDays;
 
-/// <summary>Days that only a snapshot mends.</summary>
+/// <summary>Scenarios in which only a snapshot can repair the cluster.</summary>
 internal static class RestoreDays
 {
     private const string Notes = "notes";
@@ -22,7 +22,7 @@ internal static class RestoreDays
         {
             OnRealNodes = true,
             Begins = "RestoreData --restore-indices books",
-            Prints = ["without index.routing.allocation.require.box"],
+            Prints = ["without the allocation filters that no node matches: index.routing.allocation.require.box"],
         },
         new("lost-volume", "a volume is lost, and an index had no replica", async lab =>
         {
@@ -34,7 +34,7 @@ internal static class RestoreDays
         {
             Runbook = "red",
             OnRealNodes = true,
-            Prints = ["It lacks notes; all other indices are saved", @"the snapshot lacks what was written to notes\["],
+            Prints = ["It lacks notes; all other indices are saved", @"anything written to notes\[.* is lost"],
             Documents = [(Lab.Books, Lab.BookCount), (Notes, Lab.BookCount)],
         },
         new("security-away", "the security index is lost with its volume", LoseSecurityAsync)
@@ -50,7 +50,7 @@ internal static class RestoreDays
     {
         await lab.KeepOneCopyOfSecurityAsync();
         await lab.MustAsync("Snapshot");
-        // Status asks every node. So each remembers its login, and the one that comes back will not.
+        // Status queries every node, so each node caches the login. The node that restarts next loses that cache.
         await lab.MustAsync("Status");
         await LoseAsync(lab, Lab.SecurityIndex);
 

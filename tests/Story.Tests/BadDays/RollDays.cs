@@ -3,7 +3,7 @@ using static Quorum.Testing.PromiseBrokenException;
 
 namespace Quorum.Stories.BadDays;
 
-/// <summary>Days on which a roll meets something that waiting does not cure.</summary>
+/// <summary>Scenarios in which a roll runs into a problem that waiting does not fix.</summary>
 internal static class RollDays
 {
     private const string Change = "indices.recovery.max_bytes_per_sec: 72mb";
@@ -14,7 +14,8 @@ internal static class RollDays
         new("missing-word-list", "the new image lacks a word list that an index uses", LoseWordListAsync)
         {
             OnRealNodes = true,
-            Prints = [@"joined with the new revision, but cannot take shard \[terms\]\[0\]: .*words\.txt", "runs the earlier one again"],
+            Prints =
+                [@"joined with the new revision, but cannot take shard \[terms\]\[0\]: .*words\.txt", "runs the earlier revision again"],
         },
         new("other-attribute", "node.attr.box changes while an index requires the old value", ChangeAttributeAsync)
         {
@@ -23,7 +24,7 @@ internal static class RollDays
                 "a slot could not keep its shards",
                 "halted: .* would not match index.routing.allocation.require.box=old",
                 "cannot take books any more",
-                "runs the earlier one again",
+                "runs the earlier revision again",
             ],
         },
         new("red-roll", "a red cluster is rolled with --skip-rules green", RollWhileRedAsync) { OnRealNodes = true },
@@ -32,7 +33,12 @@ internal static class RollDays
             OnRealNodes = true,
             Parameters = [("SlotsPerZone", "2")],
             Begins = "Deploy",
-            Prints = ["end the drain of es-a2, es-b2, es-c2", "es-a2, es-b2, es-c2 will stay", "cleared what an interrupted reshaping"],
+            Prints =
+            [
+                "cancel the drain of es-a2, es-b2, es-c2",
+                "es-a2, es-b2, es-c2 will stay",
+                "cleared the temporary exclusions left by an interrupted change of slots",
+            ],
             NeverPrints = ["will leave", "nothing to roll"],
         },
         new("own-settings", "the team has raised the recovery rate, and keeps an exclusion", async lab =>
@@ -76,7 +82,7 @@ internal static class RollDays
         Require(!(await lab.RunAsync("Deploy --dry-run")).Succeeded, "the dry run did not refuse");
         var refused = await lab.RunAsync("Deploy");
         Require(!refused.Succeeded && !refused.Output.Contains("stop es-", StringComparison.Ordinal), "a slot was stopped");
-        // Only the node knows this value.
+        // Quorum cannot check this value before the roll, because only the node resolves the variable.
         lab.Configure("node.attr.box: ${BOX:new}");
         Require(!(await lab.RunAsync("Deploy")).Succeeded, "the other attribute was deployed");
         lab.Configure("node.attr.box: old");

@@ -6,8 +6,8 @@ using Quorum.Smoke;
 namespace Quorum.Stories.BadDays;
 
 /// <summary>
-/// Says for each runbook how to see the trouble in its title. A day that names a runbook must cause that trouble and
-/// end without it. Otherwise its good end would prove nothing.
+/// Detects the problem that each runbook describes. A scenario for a runbook must have the problem after its set-up, but not at the end.
+/// Otherwise the scenario could pass without testing the runbook.
 /// </summary>
 internal static partial class RunbookTroubles
 {
@@ -34,7 +34,7 @@ internal static partial class RunbookTroubles
         return why?.Contains("certificate expired on", StringComparison.Ordinal) == true;
     }
 
-    /// <summary>Writes as an application does that begins a new index each day.</summary>
+    /// <summary>Returns whether a write to a new index is refused, as it would be for an application that uses daily indices.</summary>
     private static async Task<bool> RefusesNewIndicesAsync(Lab lab)
     {
         try
@@ -60,7 +60,7 @@ internal static partial class RunbookTroubles
         return joined.All(slot => ElasticsearchVersion.Parse(slot.Version) < newest);
     }
 
-    /// <summary>The file is read, because any command would put the damage aside before the follower sees it.</summary>
+    /// <summary>Reads the journal file directly, because a command would move the damaged part aside before the follower sees it.</summary>
     private static Task<bool> HasDamagedJournalAsync(Lab lab)
     {
         var journal = RepositoryCopy.Read(Path.Combine(lab.Settings.LocalFolder, "state", "journal"));

@@ -9,7 +9,7 @@ using static Quorum.Testing.PromiseBrokenException;
 
 namespace Quorum.Stories.BadDays;
 
-/// <summary>Days on which the cluster's secrets are replaced.</summary>
+/// <summary>Scenarios in which the cluster's secrets are rotated.</summary>
 internal static class SecretDays
 {
     private const string Rotate = "RotateSecrets";
@@ -35,7 +35,7 @@ internal static class SecretDays
         new("rotated-earlier", "an earlier release has rotated, and left the former CA on every node", RotateAsEarlierAsync)
         {
             OnRealNodes = true,
-            Prints = ["problem: es-a1, es-b1, es-c1 still trust a former CA"],
+            Prints = ["problem: a previous CA is still trusted by es-a1, es-b1, es-c1"],
             Afterwards = lab => RequireOneCaAsync(lab, generation: 2),
         },
     ];
@@ -65,7 +65,9 @@ internal static class SecretDays
         Require(broken is [], string.Join("; ", broken));
     }
 
-    /// <summary>Those releases ended after the second roll, with this state and no record of their work.</summary>
+    /// <summary>
+    /// Reproduces a rotation by an earlier release, which finished after the second roll and kept no record of unfinished commands.
+    /// </summary>
     private static async Task RotateAsEarlierAsync(Lab lab)
     {
         await lab.RunAsync(Rotate, interruptAt: "roll 3");
@@ -85,7 +87,7 @@ internal static class SecretDays
         Require(state is { Step: null } && state.Certificates == generation, $"the rotation ended as {state}");
     }
 
-    /// <summary>The names of the CAs that any node has loaded.</summary>
+    /// <summary>Returns the names of the CAs that any node has loaded.</summary>
     private static Task<List<string>> TrustedCasAsync(Lab lab) => lab.OnClusterAsync(async cluster =>
     {
         using var http = new HttpClient(cluster.Connections.Reach(await cluster.LoginAsync(ClusterUse.Admin, lab.Cancellation)));
@@ -111,7 +113,7 @@ internal static class SecretDays
         return [.. running.Select(task => task.TaskArn)];
     }
 
-    /// <summary>The token that Kibana's healthy task was started with.</summary>
+    /// <summary>Returns the service token that Kibana's healthy task was started with.</summary>
     private static async Task<string> KibanaTokenAsync(Lab lab)
     {
         using var context = new StageContext(lab.Settings, lab.Clock);
@@ -124,7 +126,7 @@ internal static class SecretDays
         return (await cluster.Secrets.Store.ReadAsync(parameter, lab.Cancellation))!;
     }
 
-    /// <returns>Each status that a node gives, once.</returns>
+    /// <returns>The distinct HTTP status codes with which the nodes respond to the token.</returns>
     private static Task<List<HttpStatusCode>> AnswersToAsync(Lab lab, string token) => lab.OnClusterAsync(async cluster =>
     {
         var cas = (await cluster.LoginAsync(ClusterUse.Smoke, lab.Cancellation))!.CaPem;

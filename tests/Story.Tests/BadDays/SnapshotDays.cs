@@ -4,7 +4,7 @@ using static Quorum.Testing.PromiseBrokenException;
 
 namespace Quorum.Stories.BadDays;
 
-/// <summary>Days on which something is missing, and the newest snapshot or its aliases are the wrong ones.</summary>
+/// <summary>Scenarios in which data is missing, and simply restoring the newest snapshot or its aliases would be wrong.</summary>
 internal static class SnapshotDays
 {
     private const int Few = 6;
@@ -21,11 +21,12 @@ internal static class SnapshotDays
             Begins = "RestoreData --restore-indices shop-v1+logs-000001+products+drafts+films",
             Prints =
             [
-                "shop-v1 will get none, because today shop is on shop-v2",
-                "products came back without the alias offers: today offers is on catalogue",
-                "drafts came back without aliases, because Elasticsearch refused them",
-                "logs-000001 came back without the lifecycle policy rolling, because it is no longer the write index",
-                "films came back without the lifecycle policy brief, which would delete it at once",
+                "aliases are not restored for shop-v1, because alias shop now points to shop-v2",
+                "products was restored without the alias offers, because alias offers now points to catalogue",
+                "restored drafts without aliases, because Elasticsearch refused them",
+                "restored logs-000001 without the lifecycle policy rolling, "
+                    + "which cannot roll over an index that is no longer the write index",
+                "restored films without the lifecycle policy brief, which would delete the index at once",
             ],
             Documents = [("shop", 2), ("logs", 1), ("offers", 1), ("cinema", 1), ("shop-v1", 1), ("drafts", 1)],
             Afterwards = RequireTodaysAliasesAsync,
@@ -44,8 +45,8 @@ internal static class SnapshotDays
             Begins = "RestoreData",
             Prints =
             [
-                @"(?s)Snapshot +Changed .*?quorum/(quorum-manual-[\d-]+).*books came back from \1",
-                "have a later state of orders",
+                @"(?s)Snapshot +Changed .*?quorum/(quorum-manual-[\d-]+).*books was restored from snapshot \1",
+                "have more recent data for orders",
             ],
             Documents = [(Lab.Books, Lab.BookCount), ("notes", Few), ("orders", Few)],
         },
@@ -60,7 +61,7 @@ internal static class SnapshotDays
         {
             OnRealNodes = true,
             Begins = "RestoreData --restore-indices notes+orders+young+youngest",
-            Prints = ["youngest did not come back"],
+            Prints = ["youngest could not be restored"],
             Documents = [("notes", Few), ("orders", Few + 1), ("young", Few)],
         },
         new("empty-snapshot", "the only snapshots are an empty one and one of another index", async lab =>
@@ -76,7 +77,7 @@ internal static class SnapshotDays
         {
             OnRealNodes = true,
             Begins = "Smoke",
-            Prints = ["no successful snapshot in quorum holds the whole cluster"],
+            Prints = ["no successful snapshot in repository quorum contains the entire cluster"],
             Afterwards = lab => lab.MustAsync("Smoke"),
         },
         new("restore-beside-kibana", "a new Kibana has made its alerts index, which had rolled over", StartAnewAsync)
@@ -95,7 +96,7 @@ internal static class SnapshotDays
         new("only-data-streams", "all data is in a data stream, which is drilled and then deleted", StreamAsync)
         {
             OnRealNodes = true,
-            Prints = [$"of the data stream {Events} came back from quorum-manual-.* 2 documents, the same checksum"],
+            Prints = [$"of the data stream {Events} was restored from snapshot quorum-manual-.* 2 documents, the same checksum"],
             NeverPrints = ["nothing to restore"],
             Documents = [(Events, 3), ($"old-{Events}", 3)],
         },
@@ -194,7 +195,7 @@ internal static class SnapshotDays
         await lab.MustAsync($"RestoreData --restore-indices {Events}");
     }
 
-    /// <summary>Makes an index with one document.</summary>
+    /// <summary>Creates an index with one document.</summary>
     private static async Task CreateAsync(Lab lab, string index, string aliases, string settings = "")
     {
         var body = new JsonObject

@@ -3,7 +3,9 @@ using Quorum.Elasticsearch;
 
 namespace Quorum.Stories.BadDays;
 
-/// <summary>Days on which a run finds the nodes with different versions. On real nodes, the trial upgrade-8.19-9.5 plays this.</summary>
+/// <summary>
+/// Scenarios in which a run starts on a cluster with mixed versions. The end-to-end test upgrade-8.19-9.5 covers real nodes.
+/// </summary>
 internal static class UpgradeDays
 {
     private const string BrokenSetting = "no.such.setting";
@@ -29,7 +31,7 @@ internal static class UpgradeDays
         lab.Unconfigure(BrokenSetting);
     }
 
-    /// <summary>Elasticsearch gives a new primary to the emptiest node. This makes the canary that node.</summary>
+    /// <summary>Adds shards to all nodes except the canary, so that Elasticsearch allocates new primaries to the canary.</summary>
     internal static async Task FillOtherNodesAsync(ElasticsearchClient client, string canary, CancellationToken cancellation)
     {
         var settings = new JsonObject

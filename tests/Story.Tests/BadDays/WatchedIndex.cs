@@ -5,18 +5,18 @@ using static Quorum.Testing.PromiseBrokenException;
 namespace Quorum.Stories.BadDays;
 
 /// <summary>
-/// An index that a day writes to, spoils, and reads back. It reads with plain requests, past the product's own
-/// comparison, and keeps what it saw in the lab's folder.
+/// An index that a scenario writes to, damages and reads back. The class uses plain requests, so that it does not depend on Quorum's own
+/// comparison. It saves the documents that it reads in the lab's folder.
 /// </summary>
 internal sealed class WatchedIndex(Lab lab, string name)
 {
-    /// <summary>The readings that a day takes: at the snapshot, and just before the loss.</summary>
+    /// <summary>The names of the two recorded states of the index: at the time of the snapshot, and just before the loss.</summary>
     public const string Saved = "saved", Last = "last";
 
-    /// <summary>Far above the 1 that a document gets when its version is dropped.</summary>
+    /// <summary>The documents' initial version. It is far above 1, so that a repair that resets versions to 1 is detected.</summary>
     public const int FirstVersion = 100;
 
-    /// <param name="more">Further members of the request, each with a comma before it.</param>
+    /// <param name="more">Additional JSON members for the request body, each preceded by a comma.</param>
     public async Task CreateAsync(int shards, int replicas = 0, string more = "")
     {
         var settings = $$"""{"number_of_shards":{{shards}},"number_of_replicas":{{replicas}}}""";
@@ -24,7 +24,7 @@ internal sealed class WatchedIndex(Lab lab, string name)
         await lab.SendAsync("GET", $"/_cluster/health/{name}?wait_for_status=green&timeout=60s");
     }
 
-    /// <summary>Writes documents with an external version and a vector. Every fifth has a routing of its own.</summary>
+    /// <summary>Writes documents with an external version and a vector. Every fifth document has custom routing.</summary>
     public async Task WriteAsync(int from, int to, int version = FirstVersion)
     {
         for (var id = from; id <= to; id++)
@@ -36,7 +36,7 @@ internal sealed class WatchedIndex(Lab lab, string name)
         }
     }
 
-    /// <summary>Adds, changes and deletes documents in every shard of the first 30.</summary>
+    /// <summary>Adds, updates and deletes documents in every shard. Assumes that documents 1 to 30 exist.</summary>
     public async Task ChangeAsync()
     {
         await WriteAsync(31, 45);
@@ -46,7 +46,7 @@ internal sealed class WatchedIndex(Lab lab, string name)
 
     public async Task NoteDocumentsAsync(string reading) => Keep(reading, await ReadAsync(name));
 
-    /// <summary>Puts a document of shard 0 into a reading, as it is now.</summary>
+    /// <summary>Updates a recorded state with the current content of one document in shard 0.</summary>
     public async Task AmendAsync(string reading, string id)
     {
         var kept = Kept(reading);
@@ -54,8 +54,8 @@ internal sealed class WatchedIndex(Lab lab, string name)
         Keep(reading, kept);
     }
 
-    /// <summary>Notes aliases, settings and mappings, and which shards go with the slot of shard 0.</summary>
-    /// <returns>That slot.</returns>
+    /// <summary>Records the aliases, settings and mappings, and which shards are on the same slot as shard 0.</summary>
+    /// <returns>The name of the slot that holds shard 0.</returns>
     public async Task<string> NoteBeforeLossAsync()
     {
         var slot = await lab.SlotOfAsync(name);
@@ -72,7 +72,7 @@ internal sealed class WatchedIndex(Lab lab, string name)
         Require(JsonNode.DeepEquals(today, Kept("definition")), $"{name} was {Kept("definition")}, and is {today}");
     }
 
-    /// <param name="lostAs">The reading that the lost shards must have again; null when they must be empty.</param>
+    /// <param name="lostAs">The recorded state that the lost shards must match, or null if they must be empty.</param>
     public async Task RequireDocumentsAsync(string? lostAs = Saved)
     {
         var lost = Kept("lost").AsArray().Select(shard => $"{shard}").ToList();
@@ -85,7 +85,7 @@ internal sealed class WatchedIndex(Lab lab, string name)
 
     public async Task RequireCopyAsync(string copy) => RequireSame(copy, Kept(Saved), await ReadAsync(copy));
 
-    /// <summary>Returns the ids that a reading has in shard 0.</summary>
+    /// <summary>Returns the ids of the documents in shard 0 of a recorded state.</summary>
     public List<string> IdsOfFirstShard(string reading) => [.. Kept(reading)["0"]!.AsObject().Select(each => each.Key)];
 
     private static void RequireSame(string what, JsonNode expected, JsonNode found)
@@ -94,7 +94,9 @@ internal sealed class WatchedIndex(Lab lab, string name)
         Require(areSame, $"{what} should have {expected.ToJsonString()}, and has {found.ToJsonString()}");
     }
 
-    /// <summary>From 9.2 on, the last digit of a vector may change whenever it is read and written again.</summary>
+    /// <summary>
+    /// Rounds vectors, because Elasticsearch 9.2 and later may change the last digit when a vector is read and written again.
+    /// </summary>
     private static JsonNode? Rounded(JsonNode? node) => node switch
     {
         JsonObject members =>
@@ -110,7 +112,7 @@ internal sealed class WatchedIndex(Lab lab, string name)
         return definition;
     }
 
-    /// <returns>By shard and id: each document's version, routing and source.</returns>
+    /// <returns>Each document's version, routing and source, keyed by shard and id.</returns>
     private async Task<JsonObject> ReadAsync(string index)
     {
         var isVersion9 = $"{(await lab.GetAsync("/"))["version"]!["number"]}".StartsWith('9');

@@ -3,7 +3,7 @@ using Quorum.LocalCloud.Elasticsearch;
 
 namespace Quorum.Stories.Busy;
 
-/// <summary>A long drain holds up no backup, and keeps the team's own allocation filter in force.</summary>
+/// <summary>Tests that a long drain does not delay snapshots, and keeps the team's own allocation filter in effect.</summary>
 public sealed class DrainTests : Story
 {
     private const string Deploy = "Deploy --write-proof false --skip-rules zero-replicas", Old = "es-old-a1", Index = "large";
@@ -52,7 +52,7 @@ public sealed class DrainTests : Story
         Assert.Equal(before, await Lab.SendAsync("GET", "/_cluster/settings"));
     }
 
-    /// <summary>Fills the old slot and removes its group. The command is interrupted, and the copies keep moving.</summary>
+    /// <summary>Fills the old slot, deploys without its node group, and interrupts the deployment while shards are still moving.</summary>
     private async Task BeginDrainAsync()
     {
         var model = Lab.World.Get<SimulatedNodes>().Model;

@@ -4,7 +4,7 @@ using Quorum.Testing.Machine;
 
 namespace Quorum.Stories.Busy;
 
-/// <summary>No request or answer grows with what a command does not touch.</summary>
+/// <summary>Tests that a command's requests and responses do not grow with the number of unrelated indices and snapshots.</summary>
 public sealed class LargeClusterTests
 {
     private const int TwoScreens = 100, HourlyFor16Days = 384;
@@ -75,7 +75,9 @@ public sealed class LargeClusterTests
         Assert.True(lab.Conditions.Throttled > 0, "AWS's limits were never reached");
     }
 
-    /// <summary>It has few snapshots, because the simulated nodes write the index names of each into every state that they save.</summary>
+    /// <summary>
+    /// Takes only a few snapshots, because simulated nodes write every snapshot's index names each time they save their state.
+    /// </summary>
     [Theory]
     [InlineData(20, 3000)]
     [InlineData(40, 300)]
@@ -109,8 +111,8 @@ public sealed class LargeClusterTests
         lab.ForgetPrinted();
         await MeterAsync(lab, "RestoreData --restore-indices logs-*");
 
-        // The lab prints each step of the progress, where a terminal replaces it.
-        var lines = lab.Printed.Split('\n').Where(line => !line.Contains("proof: ") && !line.Contains(" started")).ToList();
+        // Ignore progress lines. The lab prints each update, but a terminal overwrites the previous one.
+        var lines = lab.Printed.Split('\n').Where(line => !line.Contains("verification: ") && !line.Contains(" started")).ToList();
         Assert.True(lines.Count <= TwoScreens, string.Join('\n', lines.Take(2 * TwoScreens)));
         Assert.Contains($"{indices} indices not compared", lab.Printed.ReplaceLineEndings(" "));
     }
@@ -139,7 +141,7 @@ public sealed class LargeClusterTests
         await SnapshotAsync(lab, first: 0, snapshots);
     }
 
-    /// <summary>They are a team's own, as a policy of theirs would take them.</summary>
+    /// <summary>Takes snapshots that look as if the team's own hourly policy had taken them.</summary>
     private static async Task SnapshotAsync(Lab lab, int first, int count)
     {
         using var http = await lab.HttpAsync();

@@ -1,6 +1,6 @@
 namespace Quorum.Stories.Busy;
 
-/// <summary>Documents travel in pages that are sized in bytes, compressed, and through a slow tunnel.</summary>
+/// <summary>Tests that large documents pass through a slow tunnel, in compressed pages with a size limit in bytes.</summary>
 public sealed class LargeDocumentTests : Story
 {
     private const string Index = "scans";

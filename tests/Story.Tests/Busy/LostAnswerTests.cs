@@ -2,7 +2,7 @@ using Quorum.Smoke;
 
 namespace Quorum.Stories.Busy;
 
-/// <summary>A busy cluster carries out a request, but its answer does not arrive in time.</summary>
+/// <summary>Scenarios in which a busy cluster carries out a request, but the response does not arrive in time.</summary>
 public sealed class LostAnswerTests : Story
 {
     private const string SlowestRead = "GET /_cluster/state/customs";
@@ -36,7 +36,7 @@ public sealed class LostAnswerTests : Story
         Assert.Equal(["maintenance"], (await client.ShutdownsAsync(Lab.Cancellation))!.Select(record => record.Reason));
     }
 
-    /// <summary>While two major versions are mixed, a roll restricts allocation and makes no records.</summary>
+    /// <summary>Covers a major upgrade, in which a roll restricts allocation instead of creating restart records.</summary>
     [Fact]
     [FromNothing]
     public async Task Upgrade_HaltedByAFailedPoll_EnablesAllocationAgain()

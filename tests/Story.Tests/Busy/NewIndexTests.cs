@@ -2,7 +2,7 @@ using Quorum.LocalCloud.Elasticsearch;
 
 namespace Quorum.Stories.Busy;
 
-/// <summary>After a rollover, the new index has no started copy for a moment. That is no reason to refuse a command.</summary>
+/// <summary>Tests that a command is not refused when a new index briefly has no started shard copy, as after a rollover.</summary>
 public sealed class NewIndexTests : Story
 {
     [Theory]

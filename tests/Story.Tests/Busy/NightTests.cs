@@ -3,7 +3,7 @@ using Quorum.Models.Elasticsearch;
 
 namespace Quorum.Stories.Busy;
 
-/// <summary>The nightly's checks on a healthy cluster that does its own work at the same hour.</summary>
+/// <summary>Tests the nightly checks on a healthy cluster that is doing other work at the same time.</summary>
 public sealed class NightTests : Story
 {
     private const string Small = "small";
@@ -12,7 +12,7 @@ public sealed class NightTests : Story
 
     private ClusterModel Model => Lab.World.Get<SimulatedNodes>().Model;
 
-    /// <summary>The deletion comes at each point of the drill in turn.</summary>
+    /// <summary>Repeats the drill, and deletes the index at a different step each time.</summary>
     [Fact]
     public async Task Drill_WhoseIndexIsDeletedMeanwhile_ProvesAnother()
     {
@@ -27,7 +27,7 @@ public sealed class NightTests : Story
             var drill = await Lab.RunAsync(["RestoreDrill"], new() { Printed = text => DeleteAt(text, step) });
 
             Assert.True(drill.Succeeded, drill.Output);
-            Assert.Contains($"{Small} came back", drill.Output);
+            Assert.Contains($"{Small} was restored from snapshot", drill.Output);
         }
 
         void DeleteAt(string text, string step)
@@ -64,7 +64,8 @@ public sealed class NightTests : Story
 
         var smoke = await Lab.MustAsync("Smoke --write-probe false");
 
-        Assert.Contains("yellow only while new shards get their copies: shrink-logs[0]", smoke.Output.ReplaceLineEndings(" "));
+        Assert.Contains(
+            "yellow only because the copies of new shards are still being created: shrink-logs[0]", smoke.Output.ReplaceLineEndings(" "));
     }
 
     [Fact]

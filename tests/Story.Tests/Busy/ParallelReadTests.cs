@@ -24,7 +24,7 @@ public sealed class ParallelReadTests : Story
         await Lab.MustAsync("Smoke");
     }
 
-    /// <summary>A race rarely shows in a test, so this finds every collection that could have one.</summary>
+    /// <summary>Finds every shared collection that is not thread-safe by reflection, because a test rarely triggers a race.</summary>
     [Fact]
     [FromNothing]
     public void Collections_ThatTheReadsOfAClusterShare_AreConcurrentOrKnownToBeSafe()

@@ -3,7 +3,9 @@ using Quorum.Models.Elasticsearch;
 
 namespace Quorum.Stories.Busy;
 
-/// <summary>Two long moves take all of a node's recoveries, so the replica of a new primary there must wait.</summary>
+/// <summary>
+/// Scenarios in which two long shard moves use up a node's concurrent recoveries, so new primaries on that node must wait for replicas.
+/// </summary>
 public sealed class QueuedReplicaTests : Story
 {
     private ClusterModel Model => Lab.World.Get<SimulatedNodes>().Model;

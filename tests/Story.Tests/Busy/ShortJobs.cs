@@ -3,13 +3,15 @@ using Quorum.Models.Kernel;
 
 namespace Quorum.Stories.Busy;
 
-/// <summary>Runs a command in jobs that end too early, each a little longer than the last, until one finishes the work.</summary>
+/// <summary>Repeats a command in jobs with a short time limit, and raises the limit each time until a job finishes the work.</summary>
 internal sealed class ShortJobs(Lab lab, ulong seed)
 {
     private const int MostJobs = 12;
     private const string OutOfTime = "Stopped, because the job ends at";
 
-    /// <summary>A run keeps the first back for its end. On the embedded AWS it needs the second to begin a restart.</summary>
+    /// <summary>
+    /// A run reserves <c>Margin</c> to stop cleanly. On the embedded AWS, it restarts a node only if it also has <c>Restart</c> left.
+    /// </summary>
     private static readonly TimeSpan Margin = TimeSpan.FromMinutes(5), Restart = TimeSpan.FromMinutes(8);
 
     private readonly SeededRandom _chance = new(seed);

@@ -2,7 +2,9 @@ using Quorum.LocalCloud.Elasticsearch;
 
 namespace Quorum.Stories.Busy;
 
-/// <summary>Each node copies as fast as its volume and its instance allow, and a plan says what that means for a drain.</summary>
+/// <summary>
+/// Tests that a node's recovery rate matches its volume and instance type, and that Plan estimates how long a drain takes.
+/// </summary>
 public sealed class SpeedTests
 {
     private const string Fast = "volumeThroughput=500", Network = "node.bandwidth.recovery.network";
@@ -26,9 +28,13 @@ public sealed class SpeedTests
     }
 
     [Theory]
-    [InlineData("m6i.4xlarge", null, @"about 3 min at 50 MiB/s; with volumeThroughput=562 deployed first, about \d\d s")]
-    [InlineData("m6i.large", null, "about 4 min at 40 MiB/s; a faster volume would not help, because m6i.large carries 70 MiB/s")]
-    [InlineData("m6i.4xlarge", "10mb", "about 17 min at 10 MiB/s; that rate is not the one for these volumes, which is 50 MiB/s")]
+    [InlineData(
+        "m6i.4xlarge", null,
+        @"about 3 min at 50 MiB/s; it would take about \d\d s if you first set ""volumeThroughput"": 562 in InfraOptions and deploy")]
+    [InlineData(
+        "m6i.large", null,
+        "about 4 min at 40 MiB/s; a faster volume would not help, because instance type m6i.large is limited to 70 MiB/s")]
+    [InlineData("m6i.4xlarge", "10mb", "about 17 min at 10 MiB/s; the expected rate for these volumes is 50 MiB/s")]
     public async Task Plan_OfADrain_SaysItsTimeAndWhatAFasterVolumeSaves(string type, string? teams, string said)
     {
         const string groups = """{"data":{},"old":{"Roles":"data","Count":1}}""";

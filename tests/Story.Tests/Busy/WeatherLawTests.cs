@@ -3,12 +3,12 @@ using Quorum.Stories.Interruptions;
 
 namespace Quorum.Stories.Busy;
 
-/// <summary>The laws of a cluster that never rests, for each changing command and for the nightly.</summary>
+/// <summary>Tests that the nightly check and every command that changes the cluster finish under constant background load.</summary>
 public sealed class WeatherLawTests
 {
     private const int Small = 2, Large = 20;
 
-    /// <summary>These begin or end without a cluster, or need an empty one.</summary>
+    /// <summary>The situations that get no indexing load, because they create or delete the cluster, or need it to be empty.</summary>
     private static readonly string[] WithoutIndices = ["first-deploy", "destroy", "restore-all"];
 
     private static readonly Situation Nightly = new("nightly", "Smoke --write-probe false");

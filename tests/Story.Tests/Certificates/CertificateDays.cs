@@ -2,7 +2,7 @@ using Quorum.Stories.BadDays;
 
 namespace Quorum.Stories.Certificates;
 
-/// <summary>Days on which a certificate has expired.</summary>
+/// <summary>Scenarios in which a certificate has expired.</summary>
 internal static class CertificateDays
 {
     private const string Runbook = "expired-certificate";

@@ -3,14 +3,14 @@ using System.Text.Json.Nodes;
 
 namespace Quorum.Stories.Certificates;
 
-/// <summary>What the stories about certificates do to a cluster, and what they see of it.</summary>
+/// <summary>Helpers that change and inspect a cluster's certificates.</summary>
 internal static class ClusterCertificates
 {
     public const string TeamsParameter = $"/quorum/{Lab.ClusterName}/https";
 
     public static readonly string[] Slots = ["es-a1", "es-b1", "es-c1"];
 
-    /// <summary>Asks each node when the certificate ends that it has loaded.</summary>
+    /// <summary>Queries each node for the expiry time of the certificate that it has loaded.</summary>
     public static async Task<List<DateTimeOffset>> EndsAsync(Lab lab, string file = "node.crt")
     {
         var client = await lab.ClientAsync();
@@ -25,7 +25,7 @@ internal static class ClusterCertificates
     }
 
     /// <summary>Restarts all nodes with certificates that were signed almost a year ago.</summary>
-    /// <param name="left">Negative for certificates that have expired.</param>
+    /// <param name="left">The remaining validity, which is negative for expired certificates.</param>
     public static async Task<DateTimeOffset> ShortenAsync(Lab lab, TimeSpan left)
     {
         await lab.StopAsync(Slots);
@@ -34,7 +34,7 @@ internal static class ClusterCertificates
         return ends;
     }
 
-    /// <summary>Does what secrets.md allows after a deployment.</summary>
+    /// <summary>Deletes the CA's key from SSM, which secrets.md allows after a deployment.</summary>
     public static Task DeleteCaKeyAsync(Lab lab) => lab.OnClusterAsync(async cluster =>
     {
         await cluster.Secrets.Store.DeleteAsync(cluster.Secrets.Names.CurrentCa, lab.Cancellation);
@@ -56,7 +56,7 @@ internal static class ClusterCertificates
         return cluster.Secrets.Store.WriteSecretAsync(TeamsParameter, pem, overwrite: true, lab.Cancellation);
     });
 
-    /// <summary>Counts the documents as an application does that read the CAs when it made this client.</summary>
+    /// <summary>Counts the documents through an application's client, which trusts only the CAs that it loaded at startup.</summary>
     public static async Task<int> CountAsync(HttpClient application, string index = Lab.Books)
     {
         (await application.PostAsync($"/{index}/_refresh", null)).EnsureSuccessStatusCode();

@@ -4,9 +4,9 @@ using Quorum.Stories.Interruptions;
 namespace Quorum.Stories.Certificates;
 
 /// <summary>
-/// Any certificate may expire at any point of a command, with or without the CA's key. <c>Status</c> has the date that a
-/// node serves, the printed commands end with nothing under way, an application that did as it was told connects, and no
-/// slot goes back to an expired certificate.
+/// Lets certificates expire at every point of a command, with and without the CA's key. In each case, <c>Status</c> must report the expiry
+/// date that the nodes serve, and following the advice must leave no unfinished work. An application that restarts when advised must be
+/// able to connect, and no slot may revert to an expired certificate.
 /// </summary>
 public sealed class ExpiryLawTests
 {

@@ -2,7 +2,7 @@ using Quorum.Stories.Interruptions;
 
 namespace Quorum.Stories.Certificates;
 
-/// <summary>A command that restarts nodes or writes certificates, in the last hour of the nodes' certificates.</summary>
+/// <summary>A command that restarts nodes or writes certificates, run in the last hour before the certificates expire.</summary>
 internal sealed record ExpirySituation(string Name, string Command)
 {
     private const string Shop = "Application --application-name shop";
@@ -29,7 +29,7 @@ internal sealed record ExpirySituation(string Name, string Command)
 
     public Func<Lab, Task> InTheLastHour { get; init; } = _ => Task.CompletedTask;
 
-    /// <summary>The team's own certificate ends, and not the nodes'.</summary>
+    /// <summary>Whether the team's own HTTPS certificate expires instead of the nodes' certificates.</summary>
     public bool HasHttps { get; init; }
 
     public (string Words, Func<Lab, Task> Do)[] ByHand { get; init; } = [];
@@ -48,7 +48,7 @@ internal sealed record ExpirySituation(string Name, string Command)
                 await lab.MustAsync("Deploy");
             },
             InTheLastHour = StoreAsync,
-            ByHand = [("store the new one", lab => ClusterCertificates.StoreHttpsAsync(lab, new(lab.Clock.Now), days: 90))],
+            ByHand = [("store a new certificate", lab => ClusterCertificates.StoreHttpsAsync(lab, new(lab.Clock.Now), days: 90))],
         };
 
         Task StoreAsync(Lab lab) => ClusterCertificates.StoreHttpsAsync(lab, ca!, days: 90);

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Quorum.Certificates;
 using Quorum.Cluster.Expiry;
 using Quorum.LocalCloud.Elasticsearch;
@@ -10,38 +11,38 @@ using static Quorum.Testing.PromiseBrokenException;
 
 namespace Quorum.Stories.Certificates;
 
-/// <summary>How the end of the certificates meets a run at one of its writes.</summary>
+/// <summary>When the certificates expire, relative to a selected write call of a run.</summary>
 internal enum Expiry
 {
-    /// <summary>The certificates that the nodes had at the start end there, and the run goes on.</summary>
+    /// <summary>The nodes' original certificates expire at the selected write, and the run continues.</summary>
     During,
 
-    /// <summary>The run dies there, and nobody looks until those certificates have ended.</summary>
+    /// <summary>The run dies at the selected write, and nobody notices until the nodes' original certificates have expired.</summary>
     Afterwards,
 
-    /// <summary>The run dies there, and nobody looks until every certificate and every CA has ended.</summary>
+    /// <summary>The run dies at the selected write, and nobody notices until every certificate and every CA has expired.</summary>
     YearsLater,
 }
 
-/// <summary>Lets the certificates end during or after one situation's command. A person then does what is printed.</summary>
+/// <summary>Lets the certificates expire during or after a command, and then follows the printed advice.</summary>
 internal sealed class ExpiryTrial(Lab lab, ExpirySituation situation, SavedState start, DateTimeOffset ends)
 {
-    private const string RestartThem = "restart the applications";
+    private const string RestartThem = "restart (the|any) applications";
 
-    /// <summary>No command needs this long in virtual time.</summary>
+    /// <summary>The certificates' remaining validity at the start. Every command takes less virtual time than this.</summary>
     private static readonly TimeSpan Left = TimeSpan.FromHours(1);
 
     private static readonly TimeSpan Years = CertificateAuthority.CaValidity + TimeSpan.FromDays(30);
 
-    /// <summary>The time at which each write is sent, from the command's start.</summary>
+    /// <summary>The time of each write call, measured from the start of the command.</summary>
     private readonly List<TimeSpan> _times = [];
 
-    /// <summary>By slot: the latest end among the certificates that it has served.</summary>
+    /// <summary>The latest expiry time of any certificate that each slot has served.</summary>
     private readonly Dictionary<string, DateTimeOffset> _newest = [];
 
     private string? _wentBack;
 
-    /// <summary>The CAs that an application has which restarts whenever it is told to, and only then.</summary>
+    /// <summary>The CAs that the simulated application trusts. It reloads them only when Quorum advises a restart.</summary>
     private string _application = "";
 
     public List<(Point Point, Expiry Expiry)> Histories { get; private set; } = [];
@@ -52,7 +53,7 @@ internal sealed class ExpiryTrial(Lab lab, ExpirySituation situation, SavedState
 
     private TlsState State => TlsState.Parse(Origin.ParametersOf(lab)[Names.TlsState]);
 
-    /// <summary>Runs the command once while the certificates are valid, which shows its writes.</summary>
+    /// <summary>Runs the command once with valid certificates, to record its write calls.</summary>
     public static async Task<ExpiryTrial> BeginAsync(Lab lab, ExpirySituation situation, bool hasCaKey)
     {
         await situation.SetUp(lab);
@@ -68,7 +69,7 @@ internal sealed class ExpiryTrial(Lab lab, ExpirySituation situation, SavedState
         return trial;
     }
 
-    /// <exception cref="PromiseBrokenException">The law does not hold.</exception>
+    /// <exception cref="PromiseBrokenException">The property is violated.</exception>
     public async Task PlayAsync(Point point, Expiry expiry)
     {
         await lab.RestoreAsync(start);
@@ -104,7 +105,7 @@ internal sealed class ExpiryTrial(Lab lab, ExpirySituation situation, SavedState
         var runner = new Runner { BeforeEachWrite = () => _times.Add(lab.Clock.Now - begun) };
         await runner.RunAsync(async () =>
         {
-            // Without the CA's key no command renews anything, so a smoke test at its end rightly fails.
+            // Without the CA's key, no certificate can be renewed, so the command's final smoke test is expected to fail.
             var run = await lab.RunAsync(situation.Command);
             Require(run.Succeeded || run.Output.Contains(" failed: tls-expiry", StringComparison.Ordinal), run.Output);
         });
@@ -142,7 +143,7 @@ internal sealed class ExpiryTrial(Lab lab, ExpirySituation situation, SavedState
     {
         var run = await lab.RunAsync(command);
         WatchNodes();
-        if (run.Output.Contains(RestartThem, StringComparison.Ordinal)) _application = Published;
+        if (Regex.IsMatch(run.Output, RestartThem)) _application = Published;
         return run;
     }
 
@@ -156,7 +157,7 @@ internal sealed class ExpiryTrial(Lab lab, ExpirySituation situation, SavedState
         }
     }
 
-    /// <summary>Returns the end of each running node's certificate, as the model knows it.</summary>
+    /// <summary>Returns the expiry time of each running node's certificate, read directly from the simulator.</summary>
     private IEnumerable<(string Slot, DateTimeOffset Ends)> Served()
     {
         var nodes = lab.World.Get<SimulatedNodes>();
@@ -172,8 +173,9 @@ internal sealed class ExpiryTrial(Lab lab, ExpirySituation situation, SavedState
 
         var first = served.Min(node => node.Ends);
         var status = (await lab.RunAsync("Status")).Output;
-        var saysExpired = status.Contains(" expired on ", StringComparison.Ordinal);
-        Require(saysExpired == first <= lab.Clock.Now, $"Status is wrong about a certificate that ends on {Ending.Day(first)}");
+        // Ignore the "due:" lines, which use the same words for other things, such as the version's end of support.
+        var saysExpired = Regex.IsMatch(status, "(?m)^(?!due: ).* expired on ");
+        Require(saysExpired == first <= lab.Clock.Now, $"Status is wrong about a certificate that expires on {Ending.Day(first)}");
 
         var lives = (await lab.OnClusterAsync(cluster => cluster.Certificates.ReadAsync(lab.Cancellation)))!;
         var dated = new[] { lives.NodesEnd, lives.Https?.Ends }.Min()!.Value;

@@ -11,7 +11,7 @@ using static Quorum.Stories.Certificates.ClusterCertificates;
 
 namespace Quorum.Stories.Certificates;
 
-/// <summary>What a renewal changes in SSM, and what it leaves alone. No slot is rolled, so each story is short.</summary>
+/// <summary>Tests which SSM parameters a certificate renewal changes. The scenarios are fast, because they roll no slot.</summary>
 public sealed class RenewalGuardTests : Story
 {
     private const string Nothing = "", Ca = "CA", Nodes = "nodes";
@@ -48,7 +48,9 @@ public sealed class RenewalGuardTests : Story
         Assert.Equal($"{Ca} {Nodes}", await RenewedByAsync(RestoreAsync));
     }
 
-    /// <summary>A new CA locks every client out until it restarts.</summary>
+    /// <summary>
+    /// Checks that the CA is replaced only as a last resort, because a new CA locks out each client until the client restarts.
+    /// </summary>
     [Fact]
     public async Task Ca_WithoutItsKey_IsReplacedOnlyOnceTheNodesCertificatesHaveExpired()
     {
@@ -101,7 +103,8 @@ public sealed class RenewalGuardTests : Story
         {
             Assert.Equal(["es-a1"], (await LivesAsync(cluster.Certificates, former)).ExpiredSlots);
 
-            // The nightly's role may not read a certificate, but a failure that passes must not hide one that has expired.
+            // Denied access is tolerated, because the nightly role cannot read certificates. A temporary error must fail the read, so that
+            // it cannot hide an expired certificate.
             Assert.NotNull((await LivesAsync(Reader("AccessDeniedException"), present)).Https);
             Assert.NotNull((await LivesAsync(Reader("AccessDeniedException"), former)).WhyHttpsIsUnread);
             return await Assert.ThrowsAsync<StageException>(() => LivesAsync(Reader("ThrottlingException"), former));
@@ -180,7 +183,7 @@ public sealed class RenewalGuardTests : Story
     private async Task<CertificateLives> LivesAsync() =>
         (await Lab.OnClusterAsync(cluster => cluster.Certificates.ReadAsync(Lab.Cancellation)))!;
 
-    /// <summary>Reads as if only the first slot had a service, with this revision.</summary>
+    /// <summary>Reads the certificates' validity as if only the first slot had an ECS service, running the given revision.</summary>
     private async Task<CertificateLives> LivesAsync(CertificateReader reader, string revision)
     {
         SlotService first = new() { Exists = true, TaskDefinition = revision };
@@ -189,7 +192,7 @@ public sealed class RenewalGuardTests : Story
         return lives;
     }
 
-    /// <returns>Whose certificates have changed in SSM.</returns>
+    /// <returns>The owners of the certificates that changed in SSM: the CA, the nodes, both or neither.</returns>
     private Task<string> RenewedByAsync(Func<CertificateRenewal, Task> work) => Lab.OnClusterAsync(async cluster =>
     {
         var (store, names) = (cluster.Secrets.Store, cluster.Secrets.Names);
@@ -201,7 +204,7 @@ public sealed class RenewalGuardTests : Story
         return string.Join(' ', watched.Where(each => changed.Contains(each.Name)).Select(each => each.Whose));
     });
 
-    /// <summary>Moves the CA's end into the next two years. Its key stays.</summary>
+    /// <summary>Reissues the CA's certificate with the same key, so that it expires in less than two years.</summary>
     private Task<bool> AgeCaAsync() => Lab.OnClusterAsync(async cluster =>
     {
         var (store, names) = (cluster.Secrets.Store, cluster.Secrets.Names);
@@ -229,7 +232,7 @@ public sealed class RenewalGuardTests : Story
         return true;
     });
 
-    /// <summary>Answers from the lab's parameters, and fails for the copies of the team's certificates.</summary>
+    /// <summary>An SSM client that returns the lab's parameters, but fails to read the copies of the team's HTTPS certificates.</summary>
     public class WithoutHttps : DispatchProxy
     {
         private SecretStore _lab = null!;

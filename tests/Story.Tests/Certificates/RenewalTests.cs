@@ -4,14 +4,16 @@ using static Quorum.Stories.Certificates.ClusterCertificates;
 
 namespace Quorum.Stories.Certificates;
 
-/// <summary>Certificates renew themselves in time, and what has expired has a way out.</summary>
+/// <summary>Tests that certificates are renewed in time, and that a cluster can recover from expired certificates.</summary>
 public sealed class RenewalTests : Story
 {
     private const string Roles = "gitHubRepository=octo-org@1234/octo-repo@5678";
 
     private static readonly TimeSpan Day = TimeSpan.FromDays(1);
 
-    /// <summary>As in production, the smoke test writes nothing, so that the nightly's role may run it.</summary>
+    /// <summary>
+    /// A cluster with the workflows' roles. As in production, its smoke test is read-only, so the nightly role can run it.
+    /// </summary>
     internal static Shape WithRoles { get; } = Shape.Settled.With(("InfraOptions", Roles), ("WriteProbe", "false"));
 
     internal override Shape Shape => WithRoles;
@@ -27,15 +29,15 @@ public sealed class RenewalTests : Story
 
         await Lab.PassAsync(5 * Day);
         Assert.True(await WouldTheWeeklyRunDeployAsync());
-        Assert.Contains($"oldest certificate ends on {Ending.Day(ends)}: ./build.sh Deploy", await AsAsync("nightly", "Smoke"));
+        Assert.Contains($"oldest certificate expires on {Ending.Day(ends)}: ./build.sh Deploy", await AsAsync("nightly", "Smoke"));
         var plan = await AsAsync("nightly", "Plan");
-        Assert.Contains($"renew the nodes' certificates, which end on {Ending.Day(ends)}", plan);
+        Assert.Contains($"renew the nodes' certificates, which expire on {Ending.Day(ends)}", plan);
         Assert.Matches("restart es-a1.*es-c1.* to renew the certificates", plan);
-        Assert.Contains("the nodes' certificates now last until", await AsAsync("deploy", "Deploy"));
+        Assert.Contains("the nodes' certificates are now valid until", await AsAsync("deploy", "Deploy"));
 
         Assert.Matches("RollService +Unchanged", await AsAsync("deploy", "Deploy"));
         Assert.False(await WouldTheWeeklyRunDeployAsync());
-        Assert.Contains("no roll to take back", (await Lab.RunAsync("Rollback")).Output);
+        Assert.Contains("nothing to roll back", (await Lab.RunAsync("Rollback")).Output);
         await Lab.PassAsync(200 * Day);
         Assert.Equal(Lab.BookCount, await CountAsync(application));
     }
@@ -46,11 +48,11 @@ public sealed class RenewalTests : Story
     {
         await Lab.PassAsync(200 * Day);
         Lab.ConfigureRecovery("70mb");
-        Assert.Contains("take fresh certificates", (await Lab.MustAsync("Plan")).Output);
+        Assert.Contains("also get renewed certificates", (await Lab.MustAsync("Plan")).Output);
         await Lab.MustAsync("Deploy");
         await AssertFreshAsync();
 
-        // The certificates with which the former revision ran have expired by now.
+        // Wait until the certificates of the previous revision have expired.
         await Lab.PassAsync(200 * Day);
         await Lab.MustAsync("Rollback");
         await AssertFreshAsync();
@@ -61,7 +63,7 @@ public sealed class RenewalTests : Story
     public async Task Renewal_WhoseRollWasInterrupted_IsStillDue()
     {
         await Lab.PassAsync(300 * Day);
-        Assert.False((await Lab.RunAsync("Deploy", interruptAt: "signed again")).Succeeded);
+        Assert.False((await Lab.RunAsync("Deploy", interruptAt: "certificates: renewed")).Succeeded);
 
         Assert.Contains("due: the nodes' oldest certificate", (await Lab.RunAsync("Status")).Output);
         await Lab.MustAsync("Deploy");
@@ -79,7 +81,8 @@ public sealed class RenewalTests : Story
 
         await Lab.MustAsync("ProvisionInfra");
 
-        Assert.DoesNotContain("expired", (await Lab.MustAsync("Status")).Output);
+        // The version's support may have expired by now, which Status reports in a "due:" line.
+        Assert.DoesNotMatch("(?m)^(?!due: ).*expired", (await Lab.MustAsync("Status")).Output);
     }
 
     [Fact]
@@ -88,7 +91,7 @@ public sealed class RenewalTests : Story
     {
         await DeleteAsync(names => names.CurrentCa);
         await Lab.PassAsync(300 * Day);
-        Assert.Contains("RotateSecrets makes a new CA", (await Lab.MustAsync("Deploy")).Output);
+        Assert.Contains("create a new CA and new certificates with ./build.sh RotateSecrets", (await Lab.MustAsync("Deploy")).Output);
 
         await Lab.PassAsync(100 * Day);
         Assert.Contains("restart the applications", (await Lab.MustAsync("RenewCertificates")).Output);
@@ -128,16 +131,17 @@ public sealed class RenewalTests : Story
         var first = (await EndsAsync(Lab, "https.crt")).Min();
 
         await Lab.PassAsync(21 * Day);
-        Assert.Contains($"your HTTPS certificate ends on {Ending.Day(first)}: store the new one", await AsAsync("nightly", "Smoke"));
+        Assert.Contains(
+            $"your HTTPS certificate expires on {Ending.Day(first)}: store a new certificate", await AsAsync("nightly", "Smoke"));
         await StoreHttpsAsync(Lab, ca, days: 30);
         await AsAsync("deploy", "Deploy");
 
         await Lab.PassAsync(10 * Day);
-        Assert.Contains("new certificates and new instances are not taken back", (await Lab.RunAsync("Rollback")).Output);
+        Assert.Contains("new certificates and new instances are not rolled back", (await Lab.RunAsync("Rollback")).Output);
 
         await Lab.PassAsync(30 * Day);
         var status = await Lab.RunAsAsync("nightly", "Status");
-        Assert.Matches("problem: your HTTPS certificate expired on .*\n.*\n.*store the new one.*RenewCertificates", status.Output);
+        Assert.Matches("problem: your HTTPS certificate expired on .*\n.*\n.*store a new certificate.*RenewCertificates", status.Output);
 
         using var application = await Lab.HttpAsync();
         await StoreHttpsAsync(Lab, ca, days: 30);
@@ -187,7 +191,9 @@ public sealed class RenewalTests : Story
         Assert.Equal(tasks, await Lab.TasksAsync());
     }
 
-    /// <summary>The team's certificate keeps port 9200 open, so the nodes' own matter only among themselves.</summary>
+    /// <summary>
+    /// Uses the team's valid certificate on port 9200, so the expired node certificates affect only traffic between nodes.
+    /// </summary>
     [Fact]
     [Trait(Tier.Name, Tier.Ci)]
     public async Task NodeCertificates_ExpiredBehindTheTeamsOwn_KeepOutANodeThatRestarts()
@@ -219,7 +225,7 @@ public sealed class RenewalTests : Story
         Lab.OnClusterAsync(async cluster => (await new EndingsReader(cluster).ReadAsync(Lab.Cancellation)).IsDeployDue);
 
     private async Task AssertFreshAsync() =>
-        Assert.All(await EndsAsync(Lab), ends => Assert.True(ends > Lab.Clock.Now + (364 * Day), $"one ends on {ends}"));
+        Assert.All(await EndsAsync(Lab), ends => Assert.True(ends > Lab.Clock.Now + (364 * Day), $"a certificate expires on {ends}"));
 
     private Task<bool> DeleteAsync(Func<Secrets.SecretNames, string> parameter) => Lab.OnClusterAsync(async cluster =>
     {

@@ -7,8 +7,8 @@ using static Quorum.Stories.Certificates.ClusterCertificates;
 namespace Quorum.Stories.Certificates;
 
 /// <summary>
-/// The law of the years: a team that merges, or that does what the nightly says, is never locked out, also past the
-/// end of the CA. A team that does nothing gets back by printed commands, with every document.
+/// Simulates six years, which is longer than the CA's validity. A team that merges regularly or follows the nightly run's advice must never
+/// be locked out. A team that does nothing must be able to recover every document by following the printed advice.
 /// </summary>
 public sealed class SixYearsTests(ITestOutputHelper output) : Story
 {
@@ -23,7 +23,7 @@ public sealed class SixYearsTests(ITestOutputHelper output) : Story
 
     internal override Shape Shape => RenewalTests.WithRoles;
 
-    /// <summary>Most merges change nothing on the nodes, and this team reads no warning.</summary>
+    /// <summary>Simulates a team that ignores all warnings, and whose merges rarely change the nodes.</summary>
     [Fact]
     [Trait(Tier.Name, Tier.Scheduled)]
     [Trait("Weight", "30")]
@@ -32,7 +32,7 @@ public sealed class SixYearsTests(ITestOutputHelper output) : Story
         if (_random.Next(maxValue: 40) == 0) Lab.ConfigureRecovery($"{day}mb");
         await MustAsync("deploy", "Deploy");
 
-        // Its application is deployed once a year, and reads the CA then.
+        // The team's application reloads the CA only when it is deployed, once a year.
         if (day % 365 < Week) await RestartApplicationAsync();
     });
 
@@ -87,7 +87,7 @@ public sealed class SixYearsTests(ITestOutputHelper output) : Story
     private async Task FollowTheNightlyAsync()
     {
         var night = await MustAsync("nightly", "Smoke");
-        var warnings = night.Split('\n').Where(line => line.Contains(" ends on ", StringComparison.Ordinal)).Distinct().ToList();
+        var warnings = night.Split('\n').Where(line => line.Contains(" expires on ", StringComparison.Ordinal)).Distinct().ToList();
         if (warnings.Exists(line => line.Contains("restart the applications", StringComparison.Ordinal)))
             await RestartApplicationAsync();
 
@@ -120,8 +120,8 @@ public sealed class SixYearsTests(ITestOutputHelper output) : Story
     }
 
     /// <summary>
-    /// SSM drops the oldest of a parameter's 100 versions by itself, and ECS allows a million revisions of a family. So
-    /// what could meet a limit is the size of a record and the number of parameters.
+    /// Checks the size and the number of SSM parameters. Other limits cannot be reached: SSM automatically drops the oldest of a
+    /// parameter's 100 versions, and ECS allows a million revisions per task definition family.
     /// </summary>
     private async Task AssertWithinLimitsAsync(int parametersAtFirst)
     {

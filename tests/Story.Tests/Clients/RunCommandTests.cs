@@ -10,7 +10,7 @@ using Quorum.Stories.Restore;
 
 namespace Quorum.Stories.Clients;
 
-/// <summary>Six slots without a tunnel: how many commands it takes, and what Systems Manager keeps of them.</summary>
+/// <summary>Tests how many SSM commands a six-slot cluster needs without a tunnel, and what remains in the command history.</summary>
 [NeedsProcess("the bastion's shell", Tier.Scheduled)]
 public sealed partial class RunCommandTests : Story
 {
@@ -32,7 +32,7 @@ public sealed partial class RunCommandTests : Story
         Lab.ConfigureRecovery("60mb");
         var (outcomes, rolled) = await Lab.DeployAsync(ssm with { WriteProbe = false, WriteProof = true });
         Assert.True(rolled.Proof is { Proved: true, Reads: > 0, Views: > 0, MostZonesDown: <= 1, Health: [_, ..] }, $"{rolled.Proof}");
-        // How often a roll looks depends on the machine's speed. Its writes must cost no commands.
+        // The number of polls depends on the machine's speed, so check only that the test writes need no SSM commands of their own.
         Assert.DoesNotContain(await NewCommandsAsync(outcomes["RollService"].Summary), command => command.Contains("/_create/w"));
 
         await Lab.CreateIndexAsync("books", shards: 2);
@@ -46,7 +46,7 @@ public sealed partial class RunCommandTests : Story
             Assert.Contains("5000 documents, the same checksum", drill.Summary);
         }
         var kept = await NewCommandsAsync("drill");
-        // Only the first look at the restored shards does not depend on speed.
+        // Do not count the polls of the restored shards, because their number depends on the machine's speed.
         Assert.InRange(kept.Count(command => !command.Contains("GET /_cat/")), 1, 17);
 
         var restored = await Lab.RestoreAsync(["--restore-indices", "books", "--restore-prefix", "x-"], ssm);
@@ -55,7 +55,7 @@ public sealed partial class RunCommandTests : Story
         Assert.Contains(kept, command => command.Contains("\"count\":5000,\"sha256\""));
         Assert.DoesNotContain(kept, command => command.Contains(Content) || command.Contains("\"_source\""));
 
-        // The comment, the unpacked requests and the unpacked output of each.
+        // Returns the comment, the decompressed requests and the decompressed output of each new SSM command.
         async Task<List<string>> NewCommandsAsync(string what)
         {
             var all = new List<string>();
@@ -84,7 +84,9 @@ public sealed partial class RunCommandTests : Story
     [GeneratedRegex("H4sI[A-Za-z0-9+/=]{20,}")]
     private static partial Regex Packed();
 
-    /// <summary>On a busy machine, requests that start together arrive further apart than a real run waits for.</summary>
+    /// <summary>
+    /// A clock that extends the wait for batching requests, because concurrent requests arrive further apart on a busy machine.
+    /// </summary>
     private sealed class PatientClock : IClock
     {
         public DateTimeOffset Now => DateTimeOffset.UtcNow;

@@ -14,7 +14,10 @@ using Quorum.Stories.Restore;
 
 namespace Quorum.Stories.Clients;
 
-/// <summary>A cluster's life through AWS's own plugin, as the deploy role. An administrator pushes and provisions.</summary>
+/// <summary>
+/// Operates a cluster as the deploy role through the real session-manager-plugin. An administrator pushes the image and provisions the
+/// infrastructure.
+/// </summary>
 [NeedsProcess("the tunnel")]
 public sealed class TunnelScenarioTests : Story
 {
@@ -76,7 +79,7 @@ public sealed class TunnelScenarioTests : Story
         });
         if (ProcessRun.OnPath("curl") is not null) Assert.Contains("\"green\"", await AskAsTheManualDoesAsync(context));
         await end.CancelAsync();
-        Assert.Equal("the session is ended", (await connected).Summary);
+        Assert.Equal("the session is closed", (await connected).Summary);
     }
 
     private static async Task<string> AskAsTheManualDoesAsync(StageContext context)
@@ -120,7 +123,7 @@ public sealed class TunnelScenarioTests : Story
         });
     }
 
-    /// <summary>Kills all plugins of the run at its first step, and at its first stop of a node, while the proof writes.</summary>
+    /// <summary>Kills the run's plugin processes twice: at the first step, and when the first node stops during the write proof.</summary>
     private async Task<T> KilledMeanwhileAsync<T>(QuorumSettings settings, Func<StageContext, IProgress<StageProgress>, Task<T>> run)
     {
         using var context = new StageContext(settings, Lab.Clock) { Aws = new(settings) { Role = _role }, Say = Assert.Fail };

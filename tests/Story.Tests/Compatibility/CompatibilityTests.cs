@@ -14,12 +14,14 @@ using Quorum.Snapshots;
 
 namespace Quorum.Stories.Compatibility;
 
-/// <summary>The released classes of the folder Compatibility still do what a program expects of them.</summary>
+/// <summary>Tests that the released classes in the Compatibility folder still work for the programs that use them.</summary>
 public sealed class CompatibilityTests : Story
 {
     private static readonly SynchronousProgress<StageProgress> Quiet = Lab.Quiet;
 
-    /// <summary>The files that hold only some members of a class are left out. The tests of the architecture check those.</summary>
+    /// <summary>
+    /// The names of the released classes. Files with only part of a class are omitted, because the architecture tests check them.
+    /// </summary>
     private static readonly string[] Released =
     [
         .. Directory.EnumerateFiles(Path.Combine(ProcessRun.Repository, "src", "Quorum.Stages", "Compatibility"))
@@ -80,7 +82,7 @@ public sealed class CompatibilityTests : Story
 
         var down = new LocalDown(settings, Lab.Clock, forget: true);
         Assert.Equal(StageResult.Planned, (await down.PreviewAsync(default)).Result);
-        Assert.StartsWith("ended", (await down.RunAsync(default)).Summary);
+        Assert.StartsWith("stopped the embedded AWS", (await down.RunAsync(default)).Summary);
     }
 
     private static async Task<QuorumSettings> DeployAsync(Lab lab)
@@ -135,7 +137,7 @@ public sealed class CompatibilityTests : Story
         Assert.Contains(lines, line => line.Contains(" es-a1 ", StringComparison.Ordinal));
 
         var connected = await new Connect(context, cluster, null, null, Assert.Fail).RunAsync(default);
-        Assert.StartsWith("the cluster is reached directly", connected.Summary);
+        Assert.StartsWith("the cluster can be reached directly", connected.Summary);
     }
 
     private static async Task KeepAndRestoreAsync(Lab lab, StageContext context, ProvisionedCluster cluster)
@@ -149,7 +151,7 @@ public sealed class CompatibilityTests : Story
         (await http.PutAsJsonAsync("books/_doc/1?refresh", new { title = "Book 1" })).EnsureSuccessStatusCode();
         await http.GetStringAsync("_cluster/health/books?wait_for_status=green&timeout=90s");
         Assert.Contains("SUCCESS", (await new Snapshot(context, cluster).RunAsync(Quiet, default)).Summary);
-        Assert.StartsWith("books came back", (await new RestoreDrill(context, cluster, null).RunAsync(Quiet, default)).Summary);
+        Assert.StartsWith("books was restored", (await new RestoreDrill(context, cluster, null).RunAsync(Quiet, default)).Summary);
 
         var restore = new RestoreData(context, cluster, RestoreRequest.Read(indices: "books", prefix: "old-"), said.Add);
         Assert.Equal(StageResult.Planned, (await restore.PreviewAsync(default)).Result);
@@ -183,7 +185,7 @@ public sealed class CompatibilityTests : Story
         ];
         foreach (var change in changes) await Assert.ThrowsAsync<RollLockedException>(change);
 
-        // The smoke test of a program has never needed the lock.
+        // The released SmokeTestCluster class has never needed the lock.
         await new SmokeTestCluster(context, cluster).RunAsync(Quiet, default, writeProbe: false);
     }
 

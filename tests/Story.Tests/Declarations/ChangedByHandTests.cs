@@ -5,7 +5,7 @@ using Quorum.Smoke;
 
 namespace Quorum.Stories.Declarations;
 
-/// <summary>What somebody changes in the cluster is named by Plan and by the smoke test.</summary>
+/// <summary>Tests that Plan and the smoke test report manual changes to the cluster.</summary>
 [Trait(Tier.Name, Tier.Ci)]
 public sealed class ChangedByHandTests : Story
 {
@@ -61,13 +61,13 @@ public sealed class ChangedByHandTests : Story
         var refused = await Assert.ThrowsAsync<StageException>(Cluster.RequireAsync);
 
         await Cluster.SendAsync("/_security/user/till-b", null);
-        Assert.Contains("till-b, which somebody made by hand", refused.Message);
+        Assert.Contains("till-b, but somebody created a user of that name by hand", refused.Message);
     }
 
     [Fact]
     public async Task Setting_HiddenByATransientOne_IsNamedByPlanDeployAndSmoke()
     {
-        const string hidden = "the transient value 5 was set by hand, and is in force instead";
+        const string hidden = "the transient value 5 was set by hand, and overrides the declared value";
         await DeployAsync("transient-hides");
         await Cluster.SendAsync("/_cluster/settings", """{"transient":{"search.max_buckets":5}}""");
 

@@ -7,19 +7,20 @@ using Quorum.Pipeline;
 
 namespace Quorum.Stories.Declarations;
 
-/// <summary>Files as people write and publish them, each with its right result.</summary>
+/// <summary>Tests <c>cluster/</c> with realistic and published sample files, each with its expected result.</summary>
 public sealed class ClusterFilesTests : Story
 {
     private const string OwnSamples = "tests/cases/cluster-files", PublicSamples = "../shared/cluster-files";
     private const string SettingsSet = "public/settings";
 
-    /// <summary>The key is a case's folder, or one file of it.</summary>
+    /// <summary>The expected results, keyed by the path of a sample folder or file.</summary>
     private static readonly Dictionary<string, Case> Cases = new()
     {
         ["small/per-profile-suffix"] = Applies(@"\Acreate index template e\n\z"),
-        ["small/per-profile"] = Refused("nothing reads this file → .* index-templates/e.prod.json"),
+        ["small/per-profile"] = Refused("Quorum does not recognize this file's name or location → .* index-templates/e.prod.json"),
         ["small/ignored"] = Refused(
-            @"\.shop-base.json line 1: names that begin with a dot", "ilm/month: nothing", "shop.orders: nothing", "json.txt: nothing"),
+            @"\.shop-base.json line 1: names that begin with a dot",
+            "ilm/month: Quorum does not recognize", "shop.orders: Quorum does not recognize", "json.txt: Quorum does not recognize"),
         ["small/ignored/ingest/tidy.jsonc"] = Applies("create ingest pipeline tidy"),
         ["small/dot-policy"] = Refused(@"ilm/\.monitoring-8-ilm-policy.json line 1: names that begin with a dot"),
         ["small/rename-1"] = Applies("create snapshot policy noon"),
@@ -39,7 +40,7 @@ public sealed class ClusterFilesTests : Story
         ["small/refused/roles/from-get.json"] = Applies("create role from-get"),
         ["small/refused/index-templates/legacy.json"] = Refused("legacy template.* order to priority"),
         ["small/refused/ingest/trailing.json"] = Applies("create ingest pipeline trailing"),
-        ["small/refused/ingest/anchor.yml"] = Refused("line 3: aliases are not supported → write the value out"),
+        ["small/refused/ingest/anchor.yml"] = Refused("line 3: YAML aliases are not supported → write the value out"),
         ["public/ecs"] = Applies("create index template try-ecs"),
         ["public/elk"] = Applies("create role logstash_writer"),
         ["public/integrations"] = Applies("create ingest pipeline cisco_asa-log-default"),
@@ -52,8 +53,11 @@ public sealed class ClusterFilesTests : Story
         {
             Beside = [("ilm/jaeger-test-policy.yml", "policy: {phases: {}}")],
         },
-        ["small/ssm-size"] = Refused("table.json line 1: it has .* takes 48 KiB") with { Options = ["--cluster-access", "ssm"] },
-        ["small/no-replicas"] = Applies("warning: .*l.json line 1: its indices get no replica"),
+        ["small/ssm-size"] = Refused("table.json line 1: its packed size is .* can carry at most 48 KiB") with
+        {
+            Options = ["--cluster-access", "ssm"],
+        },
+        ["small/no-replicas"] = Applies("warning: .*l.json line 1: this template's indices get no replica"),
         ["small/passes-plan"] = Refused(
             "same priority 0", "mean index.number_of_shards", "mean read", "Basic licence", "no repository my_", "has 5 of the 6 fields"),
         ["small/slm-repository"] = Refused("there is no repository my_repository → use quorum"),
@@ -78,10 +82,10 @@ public sealed class ClusterFilesTests : Story
         ["public/legacy"] = Refused("ecs-legacy.json line 1: this is a legacy template", "temporal.json line 1: this is a legacy template"),
     };
 
-    /// <summary>The other files of the set are applied. Among them is de5901f, the recovery rate.</summary>
+    /// <summary>The sample settings that are refused. All others are applied, including de5901f, which sets the recovery rate.</summary>
     private static readonly (string Why, string Files)[] RefusedSettings =
     [
-        ("is managed by the roll", "d0f3a78 d1cd3b9 d3da350 d4479e8 d45ef51 d6af9dc d73ebc8 ddaae2e de5f8f8"),
+        ("is managed by Quorum during rolls", "d0f3a78 d1cd3b9 d3da350 d4479e8 d45ef51 d6af9dc d73ebc8 ddaae2e de5f8f8"),
         ("would be lost in a restart", "d2fc80a dac85e0 deff8ec"),
         ("has no value", "d3af10f d640a89 d640e4f d7456ef d863253 db638e1 db7a9f6 de317a8 df4dc12"),
     ];
@@ -202,7 +206,7 @@ public sealed class ClusterFilesTests : Story
         var again = await ExportAsync();
         foreach (var id in byHand) (await http.DeleteAsync(id.Path)).EnsureSuccessStatusCode();
         Assert.All(plan, line => Assert.StartsWith("adopt ", line));
-        // The seven pipelines of rally say that Fleet manages them.
+        // Export omits the seven rally pipelines, because they are marked as managed by Fleet.
         Assert.Equal((byHand.Count - 7, StageResult.Unchanged), (plan.Length, again.Result));
 
         Task<StageOutcome> ExportAsync() =>
@@ -267,7 +271,7 @@ public sealed class ClusterFilesTests : Story
         .Select(file => Path.GetRelativePath(FolderOf(name), file).Replace('\\', '/'))
         .Where(file => file == name || file.StartsWith($"{name}/", StringComparison.Ordinal));
 
-    /// <summary>Makes <c>cluster/</c> hold a case and nothing else. Each file of public/settings is a settings.json.</summary>
+    /// <summary>Replaces the content of <c>cluster/</c> with a case. A file from public/settings is saved as settings.json.</summary>
     private void Put(string? name, params (string Path, string Text)[] beside)
     {
         Directory.Delete(Directory.CreateDirectory(Lab.At(ClusterFolder.Name)).FullName, recursive: true);
@@ -302,13 +306,13 @@ public sealed class ClusterFilesTests : Story
         /// <summary>A case that is applied first.</summary>
         public string? After { get; init; }
 
-        /// <summary>Files that it needs and lacks.</summary>
+        /// <summary>Additional files that the case depends on.</summary>
         public (string Path, string Text)[] Beside { get; init; } = [];
 
-        /// <summary>Of the plan's command line.</summary>
+        /// <summary>Command-line options for the plan.</summary>
         public string[] Options { get; init; } = [];
 
-        /// <summary>What a GET answers afterwards.</summary>
+        /// <summary>A path to GET after the case is applied, and a pattern that the response must match.</summary>
         public (string Path, string Pattern)? Stored { get; init; }
     }
 }

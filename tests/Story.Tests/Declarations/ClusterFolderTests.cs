@@ -12,7 +12,7 @@ using Quorum.Stories.Real;
 
 namespace Quorum.Stories.Declarations;
 
-/// <summary>The life of a folder <c>cluster/</c>, beginning with the files of its page.</summary>
+/// <summary>Tests creating, changing and deleting <c>cluster/</c>, starting with the sample files from the manual.</summary>
 public sealed class ClusterFolderTests : Story
 {
     private const string Events = "cluster/index-templates/events.json", Password = "ChosenByTheTeam2026";
@@ -21,7 +21,7 @@ public sealed class ClusterFolderTests : Story
         "cluster-folder", "Deploy applies a file of each kind in cluster/, and a second Deploy changes nothing",
         story => story.Folder_WithAFileOfEachKind_IsAppliedOnce());
 
-    /// <summary>A file, its content, and a request whose answer must have these words once the file is applied.</summary>
+    /// <summary>Files to apply, each with a request whose response must contain the given words afterwards.</summary>
     private static readonly (string File, string Content, string Request, string Words)[] Files =
     [
         ("settings.json", """{ "persistent": { "search.max_buckets": 20000 } }""", "/_cluster/settings", "20000"),
@@ -142,7 +142,7 @@ public sealed class ClusterFolderTests : Story
         var early = await Assert.ThrowsAsync<StageException>(DeployAsync);
         Assert.Matches($@"^{Events} line 1: Elasticsearch refuses .* type \[nothing\]", early.Message);
 
-        // A new plugin might bring the type, so only the rolled nodes can refuse it.
+        // A new plugin might provide the field type, so the template can only be refused after the roll.
         Write("images/elasticsearch/plugins.txt", "mapper-size\n");
         var refused = await Assert.ThrowsAsync<AfterRollException>(DeployAsync);
         Assert.Matches(
@@ -160,7 +160,7 @@ public sealed class ClusterFolderTests : Story
 
         var said = (await Lab.MustAsync(_page.Take("./build.sh Plan"))).Output.ReplaceLineEndings("\n");
         Assert.Contains(_page.Text.Split("```text")[1].Split("```")[0], said);
-        Assert.Contains("Deploy would remove snapshot policy noon, change cluster/\n", said);
+        Assert.Contains("Deploy would remove snapshot policy noon, apply changes from cluster/\n", said);
 
         var outcome = await DeployAsync();
         Assert.Equal(StageResult.Changed, outcome.Result);
@@ -193,7 +193,8 @@ public sealed class ClusterFolderTests : Story
     {
         Write("cluster/ingest/zip.yml", "processors: [set: {field: zip, value: 007}]");
         var plan = await PlanAsync();
-        Assert.Matches("warning: cluster/ingest/zip.yml line 1: a number loses its leading zeros", plan.Declared);
+        Assert.Matches(
+            "warning: cluster/ingest/zip.yml line 1: this value is read as a number, and loses its leading zeros", plan.Declared);
         Assert.DoesNotContain("warning", plan.Image);
 
         Write("artifacts/plan.json", JsonSerializer.Serialize(plan.Kept, PlanJson.Default.KeptPlan));

@@ -7,7 +7,7 @@ namespace Quorum.Stories.Declarations;
 /// <summary>Plans and applies <c>cluster/</c> on a deployed cluster, without the other stages.</summary>
 internal sealed class DeclaredCluster(Lab lab)
 {
-    /// <summary>Makes <c>cluster/</c> hold a case of tests/cases/plan-cases, and nothing else.</summary>
+    /// <summary>Replaces the content of <c>cluster/</c> with a case from tests/cases/plan-cases.</summary>
     public void PutCase(string name)
     {
         var folder = Path.Combine(ProcessRun.Repository, "tests/cases/plan-cases", name, "cluster");
@@ -15,7 +15,7 @@ internal sealed class DeclaredCluster(Lab lab)
         Put([.. files.Select(file => (Path.GetRelativePath(folder, file), File.ReadAllText(file)))]);
     }
 
-    /// <summary>Makes <c>cluster/</c> hold these files, and nothing else.</summary>
+    /// <summary>Replaces the content of <c>cluster/</c> with the given files.</summary>
     public void Put(params (string Path, string Text)[] files)
     {
         Directory.CreateDirectory(lab.At("cluster")).Delete(recursive: true);
@@ -45,7 +45,7 @@ internal sealed class DeclaredCluster(Lab lab)
     public Task<DriftReport> DriftAsync() =>
         lab.OnClusterAsync((_, cluster) => DriftReport.ReadAsync(cluster, default));
 
-    /// <summary>Changes something by hand. Without a body it deletes.</summary>
+    /// <summary>Simulates a manual change by sending a PUT request, or a DELETE request if the body is null.</summary>
     public async Task SendAsync(string path, string? body)
     {
         using var http = await lab.HttpAsync();
@@ -54,7 +54,7 @@ internal sealed class DeclaredCluster(Lab lab)
         Assert.True(answer.IsSuccessStatusCode, await answer.Content.ReadAsStringAsync());
     }
 
-    /// <returns>Null if there is no such thing.</returns>
+    /// <returns>The response body, or null if the status is 404.</returns>
     public async Task<string?> GetAsync(string path)
     {
         using var http = await lab.HttpAsync();
@@ -62,7 +62,7 @@ internal sealed class DeclaredCluster(Lab lab)
         return answer.StatusCode == HttpStatusCode.NotFound ? null : await answer.Content.ReadAsStringAsync();
     }
 
-    /// <summary>Whether the login that SSM has for the account is let in.</summary>
+    /// <summary>Returns whether Elasticsearch accepts the login that is stored in SSM for the account.</summary>
     public Task<bool> CanLogInAsync(string account) => lab.OnClusterAsync(async (_, cluster) =>
     {
         var login = await cluster.Secrets.Logins.OfAccountAsync(account, default);

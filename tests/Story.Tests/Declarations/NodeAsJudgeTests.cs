@@ -4,7 +4,9 @@ using Quorum.Pipeline;
 
 namespace Quorum.Stories.Declarations;
 
-/// <summary>What Plan accepts, Deploy applies. What still slips through fails early, or is undone.</summary>
+/// <summary>
+/// Tests that Deploy can apply the definitions that Plan accepts. If Plan misses an error, Deploy must fail early or undo its changes.
+/// </summary>
 public sealed class NodeAsJudgeTests : Story
 {
     private const string Unknown = "{index_patterns: odd, template: {mappings: {properties: {a: {type: nothing}}}}}";
@@ -13,12 +15,12 @@ public sealed class NodeAsJudgeTests : Story
 
     [Theory]
     [InlineData("reader-minus", "users.yml line 2: -library-staff excludes nothing.* /library-.*&~")]
-    [InlineData("component-mapping", "words.json line 7: ignore_abov is no parameter")]
-    [InlineData("template-beside-new-component", "library.json line 12: string is no field type")]
+    [InlineData("component-mapping", "words.json line 7: ignore_abov is not a mapping parameter")]
+    [InlineData("template-beside-new-component", "library.json line 12: string is not a field type")]
     [InlineData("ilm-phase-order", "the phase delete would begin at 7d, before the phase warm at 30d")]
-    [InlineData("ilm-no-rollover", "forcemerge needs a rollover")]
-    [InlineData("ilm-unit", @"1w is no time span.*\s+.*50GiB is no size")]
-    [InlineData("slm-name", "no < and > around it → write <noon-{now/d}>")]
+    [InlineData("ilm-no-rollover", "forcemerge is allowed in the hot phase only together with a rollover")]
+    [InlineData("ilm-unit", @"1w is not a time span.*\s+.*50GiB is not a size")]
+    [InlineData("slm-name", "is not enclosed in < and > → write <noon-{now/d}>")]
     [InlineData("slm-counts", "min_count 10 is above max_count 5")]
     [InlineData("static-setting", "cannot change while a node runs → .*elasticsearch.yml")]
     [InlineData("setting-of-9", "is no setting of Elasticsearch 8")]
@@ -125,7 +127,7 @@ public sealed class NodeAsJudgeTests : Story
         var plan = await Cluster.PlanAsync(keepsImage: false);
 
         await File.WriteAllTextAsync(plugins, before);
-        Assert.Contains("warning: as it runs now, cluster/index-templates/odd.yml", plan);
+        Assert.Contains("warning: this deployment may fix this error from the running nodes: cluster/index-templates/odd.yml", plan);
     }
 
     [Fact]
@@ -135,7 +137,7 @@ public sealed class NodeAsJudgeTests : Story
         await Cluster.RequireAsync();
         Assert.DoesNotContain("888", await Cluster.GetAsync("/_cluster/settings"));
 
-        // Plan only warns of it, because it takes the version for a newer one than the nodes run.
+        // Plan only warns about the unknown setting, because the configured version is newer than the version that the nodes run.
         Cluster.Put(("settings.yml", "search.max_buckets: 888\nsearch.brand_new_thing: 1"));
         var declared = ClusterDeclarations.Read(Lab.Settings with { ElasticsearchVersion = "9.9.0" });
         var refused = await Assert.ThrowsAsync<StageException>(() => Lab.OnClusterAsync(async (run, cluster) =>
@@ -165,7 +167,7 @@ public sealed class NodeAsJudgeTests : Story
 
         var refused = await Assert.ThrowsAnyAsync<StageException>(Cluster.ApplyAsync);
 
-        Assert.Contains("holds no login of yan", refused.Message);
+        Assert.Contains("does not contain a valid login for yan", refused.Message);
         Assert.Null(await Cluster.GetAsync("/_ingest/pipeline/early"));
         Assert.Contains("\"old\"", await Cluster.GetAsync("/_security/role/quorum_reader_amy"));
         Assert.False(await Cluster.CanLogInAsync("bea"));
@@ -182,6 +184,6 @@ public sealed class NodeAsJudgeTests : Story
         var refused = await Assert.ThrowsAsync<StageException>(() => Cluster.PlanAsync());
 
         await Cluster.SendAsync("/_security/user/kim-b", null);
-        Assert.Contains("needs the user kim-b, which somebody made by hand", refused.Message);
+        Assert.Contains("needs the Elasticsearch user name kim-b, but somebody created a user of that name by hand", refused.Message);
     }
 }

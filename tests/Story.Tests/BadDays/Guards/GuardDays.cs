@@ -4,7 +4,7 @@ using static Quorum.Testing.PromiseBrokenException;
 
 namespace Quorum.Stories.BadDays.Guards;
 
-/// <summary>Days on which a deployment must hold back.</summary>
+/// <summary>Scenarios in which a safety check must stop a deployment.</summary>
 internal static class GuardDays
 {
     private const string Pin = "index.routing.allocation.require._name";
@@ -34,7 +34,7 @@ internal static class GuardDays
         {
             OnRealNodes = true,
             Begins = "Deploy",
-            Prints = ["bootstrapped: read back from the cluster", "3 slots rolled"],
+            Prints = ["bootstrapped: restored from the cluster's UUID", "3 slots rolled"],
             NeverPrints = ["somebody", "there is no data yet", "first deployment"],
             Afterwards = lab => ParameterLosses.RequireWholeAsync(lab, "in the end"),
         },
@@ -51,7 +51,7 @@ internal static class GuardDays
         {
             ByHand = [(Pin, lab => PinAsync(lab, "null"))],
             Begins = "Deploy",
-            Prints = [$"halted: copies of books .*{Pin}=es-a1", "--skip-rules copies-return", "3 slots rolled"],
+            Prints = [$"halted: some shard copies of books .*{Pin}=es-a1", "--skip-rules copies-return", "3 slots rolled"],
         },
         new("pinned-in-a-roll", "a roll was interrupted, and a pinned index keeps copies away", PinInARollAsync)
         {
@@ -95,7 +95,7 @@ internal static class GuardDays
         await lab.RunAsync("Deploy --skip-rules copies-return", interruptAt: "has an unassigned copy");
 
         var resumed = await lab.RunAsync("Deploy");
-        Require(resumed.Output.Contains("halted: copies of books", StringComparison.Ordinal), "the roll did not halt");
+        Require(resumed.Output.Contains("halted: some shard copies of books", StringComparison.Ordinal), "the roll did not halt");
     }
 
     private static async Task StartBesideLostShardAsync(Lab lab)
@@ -107,7 +107,7 @@ internal static class GuardDays
         await lab.UntilAsync(status => status is { Health: HealthStatus.Red, Problem.Name: "shards-lost" });
         await lab.StopAsync("es-b1");
 
-        // A roll that waits for the shard is ended here, and then lacks the words that the row asks for.
+        // Cancel the roll if it waits for the lost shard, so that the scenario fails instead of hanging.
         using var ctrlC = new CancellationTokenSource(TimeSpan.FromMinutes(3), lab.Clock.Timers());
         var deploy = await lab.RunAsync("Deploy", ctrlC: ctrlC.Token);
         Require(!deploy.Succeeded && !ctrlC.IsCancellationRequested, "Deploy waited for the lost shard");

@@ -9,18 +9,22 @@ using static Quorum.Testing.PromiseBrokenException;
 namespace Quorum.Stories.BadDays.Guards;
 
 /// <summary>
-/// Finds every SSM parameter of a cluster, deletes one of each kind, and follows what is printed. Afterwards every task
-/// can start and every login works. No value may be new unless the cluster knows it, or a person has agreed.
+/// Deletes one of each kind of the cluster's SSM parameters in turn, and follows the printed advice. Afterwards every task must be able to
+/// start and every login must work. A parameter may get a new value only if the cluster accepts that value or the operator has agreed.
 /// </summary>
 internal static partial class ParameterLosses
 {
     private static readonly BadDay FromStatus = new("", "", _ => Task.CompletedTask);
 
-    /// <summary>Parameters that differ only in a slot, a generation, a twin or a time are of one kind.</summary>
+    /// <summary>
+    /// Matches the parts of a name that vary within one kind of parameter: slot, generation, time, or a user's -a or -b suffix.
+    /// </summary>
     [GeneratedRegex(@"es-[a-z]\d+|\d+|-[ab]$")]
     private static partial Regex Variation { get; }
 
-    /// <summary>What the checks of logins and tasks cannot try, because it only encrypts or signs.</summary>
+    /// <summary>
+    /// Matches the parameters that are used only to encrypt or sign. The login and task checks cannot verify their values.
+    /// </summary>
     [GeneratedRegex("/keystore/|/kibana/[a-z-]+-key$|/quorum-ca/|/ca-certificate$|/tls/state$")]
     private static partial Regex Untried { get; }
 
@@ -56,7 +60,7 @@ internal static partial class ParameterLosses
 
         await PlayWithoutCaAsync(lab);
 
-        // The slot whose certificate and key were lost must start with the new ones.
+        // Stop the slot whose certificate and key were deleted, to check that it starts with the new ones.
         await lab.StopAsync("es-a1");
     }
 
@@ -98,7 +102,8 @@ internal static partial class ParameterLosses
         var hasAgreed = followed.Any(command => command.Contains("--allow", StringComparison.Ordinal));
         Require(!isNew || hasAgreed || !Untried.IsMatch(name), $"{when}, it has an invented value");
 
-        // The manual allows deleting the CA's key, so it stays away. But each parameter is to be lost alone.
+        // Quorum does not recreate the CA's key, because the manual allows deleting it. Restore the key, so that only one parameter is
+        // missing at a time.
         if (IsCa(name)) await PutBackAsync(lab, name, before[name]);
     }
 

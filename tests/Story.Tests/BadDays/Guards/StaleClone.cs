@@ -2,7 +2,7 @@ using static Quorum.Testing.PromiseBrokenException;
 
 namespace Quorum.Stories.BadDays.Guards;
 
-/// <summary>A checkout that lacks the commit which brought three slots, a user, a pipeline and Kibana.</summary>
+/// <summary>A checkout that is one commit behind. The missing commit added three slots, a user, a pipeline and Kibana.</summary>
 internal static class StaleClone
 {
     private static readonly string[] Removed = ["es-a2, es-b2, es-c2", "Kibana"];

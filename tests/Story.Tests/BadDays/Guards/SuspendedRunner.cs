@@ -8,8 +8,8 @@ using Task = System.Threading.Tasks.Task;
 namespace Quorum.Stories.BadDays.Guards;
 
 /// <summary>
-/// A deployment that stands still after it has checked everything for its first stop. It is its own clock, so that its
-/// heartbeats and its write proof stand still too.
+/// A deployment that is suspended after its safety checks, just before it stops the first node. This class is also the run's clock, so the
+/// heartbeats and the write proof are suspended too.
 /// </summary>
 internal sealed class SuspendedRunner : IClock
 {
@@ -19,7 +19,7 @@ internal sealed class SuspendedRunner : IClock
 
     public DateTimeOffset Now => SystemClock.Instance.Now;
 
-    /// <summary>Lets a second run take over, and wakes the first while that one has another master down.</summary>
+    /// <summary>Lets a second run take over, and resumes the first run while the second has stopped a different master.</summary>
     public static async Task WakeBesideAnotherAsync(Lab lab)
     {
         lab.Configure("indices.recovery.max_bytes_per_sec: 73mb");
@@ -37,7 +37,7 @@ internal sealed class SuspendedRunner : IClock
         var woken = await first;
         Require(tasksWanted == 1, $"the run that woke has stopped {slot} beside another master");
         Require(!woken.Succeeded && Says(woken, "superseded"), "the run that woke does not say that it is superseded");
-        Require(!Says(woken, "never red") && Says(woken, "NOT WATCHED"), "it vouches for time that it slept through");
+        Require(!Says(woken, "never red") && Says(woken, "HEALTH UNKNOWN"), "the run reports health for the time when it was suspended");
         Require(second.Succeeded && Says(second, "none lost"), "the second run did not finish the roll");
 
         void Wake(UpdateServiceRequest update)
