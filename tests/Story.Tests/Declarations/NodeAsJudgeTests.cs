@@ -23,7 +23,7 @@ public sealed class NodeAsJudgeTests : Story
     [InlineData("slm-name", "is not enclosed in < and > → write <noon-{now/d}>")]
     [InlineData("slm-counts", "min_count 10 is above max_count 5")]
     [InlineData("static-setting", "cannot change while a node runs → .*elasticsearch.yml")]
-    [InlineData("setting-of-9", "is no setting of Elasticsearch 8")]
+    [InlineData("setting-of-9", "is not a setting of Elasticsearch 8")]
     public async Task Case_ThatWouldFailOrHarm_IsRefusedByPlan(string name, string refusal)
     {
         Cluster.PutCase(name);
