@@ -4,7 +4,7 @@ using Quorum.Stories.Logins;
 
 namespace Quorum.Stories.Declarations;
 
-/// <summary>A person without AWS rights gets a login, and a password that they change stays changed.</summary>
+/// <summary>A person without AWS permissions gets a login, and Quorum does not reset a password that the person has changed.</summary>
 public sealed class OwnPasswordTests : Story
 {
     private const string Chosen = "only ada knows this", Ada = "Reader --reader-name ada";
@@ -48,7 +48,7 @@ public sealed class OwnPasswordTests : Story
         await ChangeAsync(logins);
         await Lab.MustAsync("Snapshot");
 
-        // After two rotations the user has its first name again.
+        // After two rotations, the login uses its original user name again.
         foreach (var action in new[] { "rotate", "retire", "rotate", "retire" }) await Lab.MustAsync($"{Ada} --login-action {action}");
         await Lab.MustAsync("RestoreData --restore-features security");
 
@@ -80,7 +80,7 @@ public sealed class OwnPasswordTests : Story
         Assert.Contains("only for a person", (await Assert.ThrowsAsync<StageException>(() => Cluster.PlanAsync())).Message);
     }
 
-    /// <returns>The first login.</returns>
+    /// <returns>The Authorization header with the original password.</returns>
     private static async Task<string?> ChangeAsync(LabLogins logins)
     {
         var first = await logins.PasswordAsync("ada");

@@ -3,7 +3,7 @@ using Quorum.Stories.Real.Roles;
 
 namespace Quorum.Stories.Declarations;
 
-/// <summary>Synonym sets and stored scripts are files of <c>cluster/</c>.</summary>
+/// <summary>Tests synonym sets and stored scripts that are declared as files in <c>cluster/</c>.</summary>
 public sealed class SynonymsAndScriptsTests : Story
 {
     private const string Set = "/_synonyms/shop-words", SetFile = "synonyms/shop-words.json";
@@ -108,10 +108,10 @@ public sealed class SynonymsAndScriptsTests : Story
         [
             ("synonyms/a.yml", "{count: 30, synonyms_set: [{synonyms: a}]}", "only 1 of 30 rules"),
             ("synonyms/b.yml", "synonyms_set: [{synonyms: 'a => b => c'}]", "more than one =>"),
-            ("synonyms/c.yml", "synonyms_set: [{id: x, synonyms: a}, {id: x, synonyms: b}]", "would be lost"),
+            ("synonyms/c.yml", "synonyms_set: [{id: x, synonyms: a}, {id: x, synonyms: b}]", "would be overwritten"),
             ("synonyms/d.yml", "synonyms_set: ['a, b', null]", "a rule is not an object"),
             ("scripts/e.yml", "{_id: e, found: true, script: {source: '1'}}", "script has no lang"),
-            ("scripts/f.yml", "script: {lang: painless, source: ''}", "source has no text"),
+            ("scripts/f.yml", "script: {lang: painless, source: ''}", "source needs a string"),
         ];
         Cluster.Put([.. files.Select(file => (file.Path, file.Text))]);
 

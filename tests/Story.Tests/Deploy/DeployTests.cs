@@ -34,7 +34,7 @@ public sealed class DeployTests : Story
         Assert.Equal(2 * tasks.Count, sent.All.Count(call => call.Operation == "DescribeTaskDefinition"));
         Assert.All(again.Values, outcome => Assert.Equal(StageResult.Unchanged, outcome.Result));
         Assert.Equal(
-            "hold: execution-role, image, secrets, log-stream; not checked: kms-key, bastion", Fact(again["RollService"], Conditions));
+            "passed: execution-role, image, secrets, log-stream; not checked: kms-key, bastion", Fact(again["RollService"], Conditions));
         Assert.Equal(tasks, await Lab.TasksAsync());
 
         await Lab.CreateIndexAsync("kept", shards: 3);
@@ -141,15 +141,16 @@ public sealed class DeployTests : Story
     public async Task Deploy_AConditionDoesNotHold_IsRefusedBeforeAnythingIsChanged()
     {
         var (first, _) = await Lab.DeployAsync();
-        Assert.Equal("hold: account, not-root", Fact(first["ProvisionInfra"], Conditions));
-        Assert.Equal("hold: account, not-root", Fact(first["PushToEcr"], Conditions));
+        Assert.Equal("passed: account, not-root", Fact(first["ProvisionInfra"], Conditions));
+        Assert.Equal("passed: account, not-root", Fact(first["PushToEcr"], Conditions));
         Assert.Equal(
-            "hold: execution-role, image, log-stream; not checked: secrets, kms-key, bastion",
+            "passed: execution-role, image, log-stream; not checked: secrets, kms-key, bastion",
             Fact(first["RollService"], Conditions));
 
         using (var context = new StageContext(Lab.Settings with { AccountId = "111111111111" }, Lab.Clock))
         {
-            const string wrong = "Nothing was changed yet: account: the credentials are of 000000000000, DeployAccount is 111111111111";
+            const string wrong = "Nothing was changed yet: account: "
+                + "the credentials belong to account 000000000000, but DeployAccount is 111111111111";
             var built = await new BuildImageCommand().RunOnAsync(context);
             foreach (var stage in (Func<Task>[])
                 [
@@ -180,7 +181,7 @@ public sealed class DeployTests : Story
             var (outcome, _) = await (await ReadyToRollAsync(context))();
             Assert.Equal(StageResult.Changed, outcome.Result);
             Assert.Equal(
-                "hold: execution-role, image, log-stream; not checked: kms-key, bastion; left out by name: secrets",
+                "passed: execution-role, image, log-stream; not checked: kms-key, bastion; skipped on request: secrets",
                 Fact(outcome, Conditions));
         }
     }

@@ -6,7 +6,7 @@ using Quorum.Stories.Snapshots;
 
 namespace Quorum.Stories.Deploy;
 
-/// <summary>The slips beside the task pages: each is told before it does harm.</summary>
+/// <summary>Covers mistakes that users may make when they follow the task pages. Quorum reports each mistake before it does harm.</summary>
 public sealed class FirstMonthTests : Story
 {
     private const string Images = "images/elasticsearch/", OfStaging = "elasticsearch.staging.yml";
@@ -14,7 +14,7 @@ public sealed class FirstMonthTests : Story
 
     [Theory]
     [InlineData(Images + "config/" + OfStaging, "http.compression: true", "Elasticsearch does not read this file")]
-    [InlineData(Images + OfStaging, "http.compression: true", "no profile uses it")]
+    [InlineData(Images + OfStaging, "http.compression: true", "no profile uses this file")]
     [InlineData(Images + "plugins.txt", "analysis-ico", "would not build → did you mean analysis-icu?")]
     [InlineData(".nuke/parameters.local.json", "{}", "is read only with --profile local")]
     public async Task File_ThatARepositoryMayHold_PassesWithAWarning(string file, string text, string said)
@@ -35,7 +35,7 @@ public sealed class FirstMonthTests : Story
         Assert.Contains("would restart 3 slots", own.Output);
         Assert.Contains($"{OfStaging} line 1: ", own.Output);
 
-        // A node that reads the file does not start.
+        // The unknown setting prevents a node from starting, which shows that the node reads the file.
         Assert.Contains("unknown setting [no.such.setting]", (await Lab.RunAsync($"Deploy --elasticsearch-yml {OfStaging}")).Output);
         Assert.Contains("must name a file", (await Lab.RunAsync("Plan --elasticsearch-yml ../../.nuke/parameters.json")).Output);
     }
@@ -48,7 +48,7 @@ public sealed class FirstMonthTests : Story
     {
         Lab.Set("NodeGroups", """{"data":{},"warm":{"Roles":"data_warm","Count":2}}""");
 
-        Assert.Matches("^Warning: .*they also keep the shards of data_warm", (await Lab.MustAsync(command)).Output);
+        Assert.Matches("^Warning: .*they also keep shards meant for data_warm", (await Lab.MustAsync(command)).Output);
     }
 
     [Fact]
@@ -70,7 +70,7 @@ public sealed class FirstMonthTests : Story
     {
         Lab.Set("NodeGroups", $$"""{"data":{{data}},"warm":{"Roles":"data_warm"} }""");
 
-        Assert.Equal(isWarned, (await Lab.MustAsync("Plan")).Output.Contains("they also keep the shards of data_warm"));
+        Assert.Equal(isWarned, (await Lab.MustAsync("Plan")).Output.Contains("they also keep shards meant for data_warm"));
     }
 
     [Theory]
@@ -94,7 +94,8 @@ public sealed class FirstMonthTests : Story
         Lab.Copy.Write("secret.txt", Secret);
         await Lab.MustAsync($"{Keystore} --keystore-file secret.txt --dry-run");
         Assert.Contains("store s3.client.other.access_key too", (await Lab.MustAsync($"{Keystore} --keystore-file secret.txt")).Output);
-        Assert.DoesNotContain("pair", (await Lab.MustAsync($"{Keystore.Replace("secret_", "access_")} --keystore-file secret.txt")).Output);
+        var second = await Lab.MustAsync($"{Keystore.Replace("secret_", "access_")} --keystore-file secret.txt");
+        Assert.DoesNotContain("only one of access_key and secret_key", second.Output);
         await Lab.MustAsync("Deploy");
 
         Assert.Matches("Keystore +Unchanged", (await Lab.MustAsync($"{Keystore} --keystore-file secret.txt")).Output);
@@ -126,10 +127,10 @@ public sealed class FirstMonthTests : Story
     [Theory]
     [InlineData($"{Keystore} --keystore-file {Secret}", "a file that holds the value")]
     [InlineData($"{Keystore} --keystore-file large.txt", "up to 8 KiB")]
-    [InlineData($"{Keystore} --keystore-file large.txt --keystore-remove", "leave it out")]
+    [InlineData($"{Keystore} --keystore-file large.txt --keystore-remove", "cannot be combined with --keystore-remove")]
     [InlineData($"{Keystore} --keystore-remove --keystore-of logstash", "elasticsearch or kibana")]
     [InlineData("Keystore --keystore-setting ../elastic-password --keystore-remove", "the name of a secure setting")]
-    [InlineData("Keystore --keystore-setting cluster.state.encryption.password.quorum --keystore-remove", "Quorum sets this one")]
+    [InlineData("Keystore --keystore-setting cluster.state.encryption.password.quorum --keystore-remove", "Quorum manages this setting")]
     [InlineData("Keystore --keystore-setting elasticsearch.password --keystore-of kibana", "Quorum connects Kibana")]
     public async Task Keystore_WithBadInput_IsRefusedBeforeItRuns(string command, string said)
     {
@@ -168,16 +169,16 @@ public sealed class FirstMonthTests : Story
         var certificate = Lab.Settings.Infra.Arn("acm", "certificate/0a1b2c3d-0a1b-0a1b-0a1b-0a1b2c3d4e5f");
         Lab.PutOption("kibanaCertificate", certificate);
         Lab.Copy.Write("images/kibana/kibana.yml", "elasticsearch.requestTimeout: 90000");
-        Assert.Contains("ends a request after 60 s", (await Lab.MustAsync("Deploy")).Output);
+        Assert.Contains("closes a request after 60 s", (await Lab.MustAsync("Deploy")).Output);
 
         Lab.PutOption("kibanaMemory", "12");
         Lab.PutOption("kibanaTimeout", "90");
         var plan = (await Lab.MustAsync("Plan")).Output;
         await Lab.MustAsync("Deploy");
 
-        Assert.Contains("start a task with 12 GiB, then stop the one with 2 GiB", plan);
+        Assert.Contains("start a task with 12 GiB, then stop the old task with 2 GiB", plan);
         Assert.Contains("kibana-balancer: idleTimeout", plan);
-        Assert.DoesNotContain("ends a request", plan);
+        Assert.DoesNotContain("closes a request", plan);
         using var aws = new AwsClients(Lab.Settings);
         var task = await aws.Ecs.DescribeTaskDefinitionAsync(new() { TaskDefinition = $"{Lab.ClusterName}-kibana" });
         Assert.Equal(("2048", "12288"), (task.TaskDefinition.Cpu, task.TaskDefinition.Memory));

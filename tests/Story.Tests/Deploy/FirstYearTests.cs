@@ -68,7 +68,7 @@ public sealed class FirstYearTests : Story
             (context, cluster) => new SnapshotCommand(SnapshotChecksums: true).RunOnAsync(context, cluster),
             old.By(_page.Take("./build.sh Snapshot --profile prod --snapshot-checksums")));
 
-        // Here a folder plays the bucket.
+        // The embedded AWS uses a folder instead of an S3 bucket.
         var moved = Directory.CreateDirectory(Path.Combine(next.Copy.LocalFolder, "snapshots", "moved")).FullName;
         foreach (var file in Directory.GetFiles(Path.Combine(old.Copy.LocalFolder, "snapshots")))
             File.Copy(file, Path.Combine(moved, Path.GetFileName(file)));
@@ -92,7 +92,7 @@ public sealed class FirstYearTests : Story
         Assert.Equal(StageResult.Changed, outcome.Result);
     }
 
-    /// <summary>Sends method, path and body with the line that Connect prints. It must succeed.</summary>
+    /// <summary>Sends a request (method, path and body) with the curl command that Connect prints, and asserts that it succeeds.</summary>
     private static async Task SendAsync(Lab lab, string account, string request)
     {
         using var end = new CancellationTokenSource();

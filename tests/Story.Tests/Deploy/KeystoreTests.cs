@@ -44,8 +44,8 @@ public sealed class KeystoreTests : Story
     }
 
     [Theory]
-    [InlineData("s3.client.default.access_key", "replaces the task role")]
-    [InlineData("s3.client.default.secret_key --dry-run", "replaces the task role")]
+    [InlineData("s3.client.default.access_key", "replace the task role")]
+    [InlineData("s3.client.default.secret_key --dry-run", "replace the task role")]
     [InlineData("my_plugin.token", "does not know my_plugin.token")]
     public async Task Setting_ThatMayDoHarm_GetsAWarning(string setting, string warning) =>
         Assert.Contains(warning, (await StoreAsync(setting)).Output);

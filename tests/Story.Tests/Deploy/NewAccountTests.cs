@@ -12,7 +12,9 @@ using Task = System.Threading.Tasks.Task;
 
 namespace Quorum.Stories.Deploy;
 
-/// <summary>What a first deployment meets: instances that do not come, names that are not there yet, and no way in.</summary>
+/// <summary>
+/// Covers problems of a first deployment: instances that do not launch, DNS names that do not exist yet, and no connection to the cluster.
+/// </summary>
 [FromNothing]
 public sealed class NewAccountTests : Story
 {
@@ -28,11 +30,11 @@ public sealed class NewAccountTests : Story
         await Lab.OpenZonesAsync(false, "abc");
         await Lab.TerminateAsync([(await Lab.BastionAsync())!]);
 
-        // A slot stands in for the bastion, and may not read the superuser's password.
+        // A slot's instance now acts as the bastion, but has no permission to read the superuser's password.
         var failure = await Assert.ThrowsAsync<AfterRollException>(() => Lab.DeployAsync(ThroughSsm));
 
         Assert.StartsWith("The roll is done, but Quorum's users and roles are not checked.", failure.Message);
-        Assert.Contains("cannot read a parameter", failure.Message);
+        Assert.Contains("cannot read an SSM parameter", failure.Message);
     }
 
     [Fact]
@@ -40,7 +42,7 @@ public sealed class NewAccountTests : Story
     {
         var refused = await Assert.ThrowsAnyAsync<StageException>(() => Lab.DeployAsync(ThroughSsm with { Kibana = true }));
 
-        Assert.StartsWith("No slot was touched, because Kibana needs a tunnel", refused.Message);
+        Assert.StartsWith("No slot was touched, because Quorum needs a tunnel to create Kibana's service token", refused.Message);
         Assert.Contains("1.2.764.0", refused.WayOut);
         Assert.Empty(await Lab.TasksAsync());
     }
@@ -53,7 +55,7 @@ public sealed class NewAccountTests : Story
         var cluster = await context.ReadClusterAsync(default);
         var task = KibanaTask.Of("kibana", settings);
 
-        // No node runs, so Kibana gets no token.
+        // No node is running, so Quorum cannot create Kibana's service token.
         var failure = await Assert.ThrowsAnyAsync<StageException>(() => cluster.Kibana!.DeployAsync(task, Lab.Quiet, default));
 
         Assert.StartsWith("The roll is done, but Kibana is not deployed.", new AfterRollException(failure).Message);
@@ -93,7 +95,7 @@ public sealed class NewAccountTests : Story
         Assert.Contains(NoCapacity, status.Problem!.Why);
     }
 
-    /// <summary>A slot writes its name into the private zone before its agent registers with ECS.</summary>
+    /// <summary>A slot's instance writes its DNS record to the private hosted zone before its agent registers with ECS.</summary>
     [Fact]
     [NeedsProcess("the tunnel")]
     public async Task Name_OfASlotThatHasNotRegistered_IsNotLookedUp()

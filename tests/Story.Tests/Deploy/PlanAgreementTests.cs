@@ -8,14 +8,14 @@ using Quorum.Stories.Stack;
 namespace Quorum.Stories.Deploy;
 
 /// <summary>
-/// <c>Plan</c> fails exactly when <c>Deploy</c> is refused before it stops a node, and for the same reason. Nobody knows beforehand
-/// how long an obstacle lasts, so it only warns when <c>Deploy</c> would wait or try a repair.
+/// <c>Plan</c> fails exactly when <c>Deploy</c> is refused before it stops a node, and for the same reason. If <c>Deploy</c> would wait or
+/// try a repair, <c>Plan</c> only warns, because it cannot know how long the obstacle will last.
 /// </summary>
 public sealed class PlanAgreementTests
 {
     private const string Waits = "warning: the roll would wait";
 
-    /// <summary>Each of these is refused by another guard.</summary>
+    /// <summary>Each of these failure scenarios is refused by a different guard.</summary>
     private static readonly string[] Sampled = ["quorum-lost", "security-away", "flood-stage"];
 
     public static IEnumerable<TheoryDataRow<string>> Days =>
@@ -59,7 +59,9 @@ public sealed class PlanAgreementTests
         var plan = await lab.RunAsAsync("nightly", "Plan");
 
         Assert.True(plan.Succeeded, plan.Output);
-        Assert.Contains("Not checked: image-scan, lost-secrets, task-conditions (the plan's role may not read", plan.Output);
+        Assert.Contains(
+            "Not checked: image-scan, lost-secrets, task-conditions (the plan's read-only IAM role lacks the required permissions",
+            plan.Output);
         Assert.DoesNotContain("Not checked", (await lab.MustAsync("Plan")).Output);
     }
 
@@ -74,7 +76,8 @@ public sealed class PlanAgreementTests
         var plan = await other.LockedAsync(() => lab.MustAsync("Plan"), lab.Cancellation);
 
         Assert.Matches("warning: .* holds the cluster's lock", plan.Output);
-        Assert.Contains("Plan failed: The roll would halt before it stops a node, by zero-replicas", (await lab.RunAsync("Plan")).Output);
+        Assert.Contains(
+            "Plan failed: The roll would halt before it stops a node (rule zero-replicas)", (await lab.RunAsync("Plan")).Output);
     }
 
     [Fact]
@@ -127,7 +130,10 @@ public sealed class PlanAgreementTests
 
     private static bool HasStoppedANode(RecordedRun deploy) => deploy.Writes.Any(write => write.StopsANode);
 
-    /// <summary>A roll halts by a patient rule only after it has waited for it. While copies move, it outlasts the lab.</summary>
+    /// <summary>
+    /// Returns whether the roll waited before it failed. Either a rule with a waiting period halted it, or shards were still moving when
+    /// the test's time limit was reached.
+    /// </summary>
     private static bool HasWaited(Lab lab, RecordedRun deploy) =>
         lab.Cancellation.IsCancellationRequested
         || AllRules.InOrder.Where(rule => rule.Patience(new Policy()) > TimeSpan.Zero)

@@ -2,11 +2,16 @@ using System.Text.RegularExpressions;
 
 namespace Quorum.Stories.Deploy;
 
-/// <summary>Reads from the output of a run why it was refused.</summary>
+/// <summary>Extracts the reason for a refusal from the output of a run.</summary>
 internal static class PrintedRefusal
 {
-    /// <summary>A plan reports every refusal, and a deployment only the first.</summary>
-    public static bool Agree(string plan, string deploy) => FailureIn(plan).Contains(ReasonIn(deploy));
+    /// <summary>Returns whether the plan, which reports every refusal, includes the one refusal that the deployment reports.</summary>
+    public static bool Agree(string plan, string deploy)
+    {
+        // A plan prints "(rule NAME):" where a deployment prints "halted by NAME:".
+        var failure = Regex.Replace(FailureIn(plan), @"\(rule ([\w-]+)\):", "by $1:");
+        return failure.Contains(ReasonIn(deploy));
+    }
 
     public static string ReasonIn(string deploy)
     {

@@ -4,7 +4,8 @@ using Quorum.Testing.Machine;
 namespace Quorum.Stories.Deploy;
 
 /// <summary>
-/// Keeps what commands print and call in <c>artifacts/recordings</c>. Compare the files of two commits to see what a redesign changes.
+/// Saves the output and API calls of commands in <c>artifacts/recordings</c>. Compare the files from two commits to see what a redesign
+/// changes.
 /// </summary>
 internal sealed class Recording(Lab lab, string name) : IDisposable
 {

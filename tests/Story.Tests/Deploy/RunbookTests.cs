@@ -14,7 +14,7 @@ using Task = System.Threading.Tasks.Task;
 namespace Quorum.Stories.Deploy;
 
 /// <summary>
-/// Days on which something is lost. Each is made on the embedded AWS, and the commands of its page bring the cluster back.
+/// Tests the runbooks. Each test causes a failure on the embedded AWS, then recovers the cluster with the runbook's commands.
 /// </summary>
 public sealed class RunbookTests : Story
 {
@@ -53,7 +53,7 @@ public sealed class RunbookTests : Story
         Task<LabRun> RunAsync(string command) => Lab.MustAsync(page.Take($"./build.sh {command} --profile prod"));
     }
 
-    /// <summary>A slot that nobody reaches: it is seen, it holds a roll, and the roll continues when it is back.</summary>
+    /// <summary>An unreachable slot appears in the status and blocks a roll. The roll continues once the slot is reachable again.</summary>
     [Fact]
     [NeedsProcess("SIGINT", Tier.Scheduled)]
     public async Task ZoneLost_IsSeenAndHoldsARollUntilItIsBack()
@@ -68,12 +68,12 @@ public sealed class RunbookTests : Story
         Assert.Contains("blocked now by", plan.Roll, StringComparison.Ordinal);
         Assert.Contains("es-c1", plan.Roll, StringComparison.Ordinal);
 
-        // This check comes before the roll, whether the cluster answers or not.
+        // The log-stream check runs before the roll, whether or not the cluster responds.
         var stopped = await Lab.Copy.RunWithAsync(null, deploy, ("log-stream: ", ProcessRun.InterruptAsync));
 
         const int endedBySigInt = 130;
         Assert.Equal(endedBySigInt, stopped.ExitCode);
-        // Once, though the engine has a handler of its own for Ctrl+C.
+        // The failure is printed only once, although Nuke has its own handler for Ctrl+C.
         Assert.Single(stopped.Lines, line => line.StartsWith("RollService failed: ", StringComparison.Ordinal));
         Assert.Contains("Not run: SmokeTestCluster, Deploy", stopped.Lines);
         Assert.Single(stopped.Error.Split('\n'), line => line.StartsWith("Interrupted", StringComparison.Ordinal));
@@ -87,7 +87,7 @@ public sealed class RunbookTests : Story
         Assert.Empty(lost.NotRun.Concat(stuck.NotRun));
     }
 
-    /// <summary>Each question through Systems Manager goes to the bastion, which was in the lost zone.</summary>
+    /// <summary>Requests through Systems Manager normally use the bastion. In this test, the bastion was in the lost zone.</summary>
     [Fact]
     [NeedsProcess("the bastion's shell", Tier.Scheduled)]
     public async Task BastionsZoneLost_ASlotAnswersUntilTheNextBastionDoes()
@@ -137,10 +137,10 @@ public sealed class RunbookTests : Story
         var provision = Lab.By(page.Take("./build.sh ProvisionInfra --profile prod"));
         using (var context = new StageContext(provision, Lab.Clock))
             await new ProvisionInfraCommand().RunOnAsync(context);
-        // As the page says: a volume never shrinks.
+        // The runbook says that a volume cannot shrink.
         Lab.Copy.Configure(("VolumeSize", "100"));
         var smaller = await Assert.ThrowsAsync<StageException>(() => Lab.DeployAsync());
-        Assert.Contains("es-a1 has 1000 GiB, the settings ask for 100", smaller.Message, StringComparison.Ordinal);
+        Assert.Contains("es-a1 has 1000 GiB, but the settings specify 100 GiB", smaller.Message, StringComparison.Ordinal);
         var unguarded = await Assert.ThrowsAnyAsync<StageException>(
             () => new ProvisionStage(Lab.Clock).RunAsync(Lab.Settings, Lab.Quiet, default));
         Assert.Contains("New size cannot be smaller than existing size", unguarded.Message, StringComparison.Ordinal);
@@ -172,12 +172,13 @@ public sealed class RunbookTests : Story
         Assert.False(Lab.Slot(status, slot).InCluster);
         await Lab.UntilAlarmAsync("red", "ALARM");
         await Lab.UntilAlarmAsync($"{slot}/heap", "ALARM");
-        Assert.Single((await Lab.StatusAsync()).Alarms, alarm => alarm == $"{slot} is silent: ./build.sh Docs alarms");
+        Assert.Single(
+            (await Lab.StatusAsync()).Alarms, alarm => alarm == $"{slot} is silent (it sends no metrics): ./build.sh Docs alarms");
         page.Take("./build.sh Logs --profile prod");
         var logs = await Lab.OnClusterAsync((_, cluster) => cluster.LogsAsync(null, default));
         Assert.Contains(logs, line => line.Slot == slot && line.Text.Contains("received SIGTERM", StringComparison.Ordinal));
 
-        // It starts the slot; what the smoke test says then of an index without replicas is why there was a red day.
+        // After the slot has started, the smoke test reports why the cluster went red: the index has no replicas.
         page.Take("./build.sh StartSlots --profile prod");
         Assert.Contains($"started {slot}", (await Lab.MustAsync("StartSlots")).Output, StringComparison.Ordinal);
         await Lab.UntilAsync(seen => seen.Health == HealthStatus.Green);
@@ -203,7 +204,7 @@ public sealed class RunbookTests : Story
         await ProcessRun.KillAsync(Lab.Copy.CloudPid!.Value);
 
         var folder = Path.Combine(Lab.Copy.LocalFolder, "state");
-        Directory.CreateDirectory(folder); // nothing was changed yet, so nothing was kept
+        Directory.CreateDirectory(folder); // No state has been saved yet, so the folder may not exist.
         await File.WriteAllTextAsync(Path.Combine(folder, "journal"), "{");
         var damaged = await Assert.ThrowsAsync<StageException>(() => up.RunOnAsync(Lab.Settings));
         Assert.Contains("state/journal is damaged", damaged.Message, StringComparison.Ordinal);

@@ -5,10 +5,10 @@ using Quorum.Testing.Machine;
 
 namespace Quorum.Stories.Deploy;
 
-/// <summary>A run asks AWS no question twice, and still never decides on an outdated answer.</summary>
+/// <summary>A run does not repeat a request to AWS, but never bases a decision on an outdated response.</summary>
 public sealed class SharedFactsTests : Story
 {
-    /// <summary>Half of the calls that 1.3.0 made.</summary>
+    /// <summary>Half the number of AWS calls that release 1.3.0 made.</summary>
     private const int MostCalls = 105;
 
     [Fact]
@@ -34,7 +34,7 @@ public sealed class SharedFactsTests : Story
 
         var deploy = await DeployAsync(after: "account: [OK]", () => crew.Rewrite(text => text.Replace(QuorumRelease.Own, "99.0.0")));
 
-        Assert.Matches("(?s)PushToEcr +Failed.*Quorum 99.0.0 has deployed", deploy.Output);
+        Assert.Matches("(?s)PushToEcr +Failed.*was deployed with Quorum 99.0.0", deploy.Output);
     }
 
     [Fact]
@@ -42,7 +42,7 @@ public sealed class SharedFactsTests : Story
     {
         Lab.Conditions.Exchanges = [];
 
-        var deploy = await DeployAsync(after: "users: as they should be", Lab.Conditions.Exchanges.Clear);
+        var deploy = await DeployAsync(after: "users: up to date", Lab.Conditions.Exchanges.Clear);
 
         Assert.True(deploy.Succeeded, deploy.Output);
         Assert.Single(Lab.Conditions.Exchanges, call => call.Call.EndsWith(".DescribeContainerInstances", StringComparison.Ordinal));
@@ -68,7 +68,7 @@ public sealed class SharedFactsTests : Story
         Task<string?> ReadAsync() => own.Records.ReadAsync(record, Lab.Cancellation);
     }
 
-    /// <summary>The calls that only the embedded AWS has are left out.</summary>
+    /// <summary>Returns the run's calls to AWS, except calls to APIs that only the embedded AWS has.</summary>
     private static List<Exchanged> ToAws(RecordedRun run)
     {
         Assert.True(run.Succeeded, run.Output);

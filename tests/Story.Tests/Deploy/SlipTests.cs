@@ -10,7 +10,7 @@ using Quorum.Stories.Roll;
 
 namespace Quorum.Stories.Deploy;
 
-/// <summary>Slips that could cost a cluster, on six slots that hold documents.</summary>
+/// <summary>Tests user mistakes that could destroy a cluster. The cluster has six slots and contains documents.</summary>
 [FromNothing(slotsPerZone: 2)]
 public sealed class SlipTests : Story
 {
@@ -31,7 +31,7 @@ public sealed class SlipTests : Story
         await FillSecondSlotsAsync(client);
         var (tasks, election) = (await Lab.TasksAsync(), await ElectionAsync());
 
-        // The plans have the times and sizes of simulated nodes.
+        // The expected plans contain durations and sizes that apply only to simulated nodes.
         if (!Lab.IsReal) await PlansAsync();
         await DryRunsAndRolesAsync();
         await MastersStayAsync();
@@ -42,11 +42,12 @@ public sealed class SlipTests : Story
         await ExcludeAsync(client, "es-*1");
         await UntilOnlyOnAsync(client, '2');
         var primary = (await client.ShardsAsync(default)).First(copy => copy.Index == Index);
-        Assert.Matches("not to es-.1: [^;]*filters", await client.WhyStuckAsync(Index, 0, primary: true, primary.NodeName!, default));
+        Assert.Matches(
+            "cannot move to es-.1: [^;]*filters", await client.WhyStuckAsync(Index, 0, primary: true, primary.NodeName!, default));
         await RefusedAsync($"each shard of {Index} has 2 copies", Lab.By(Fewer).WithInfraOptions($"allow={Allowed}"));
         Assert.Equal(tasks, await Lab.TasksAsync());
 
-        // As people emptied slots before Deploy did it.
+        // Users drained slots with such an allocation exclusion before Deploy could drain them.
         await ExcludeAsync(client, "es-c2");
         var shrunk = await Lab.MustAsync(Fewer);
         Assert.Equal(Allowed.Split('+'), (await Lab.StatusAsync()).KeptVolumes);
@@ -64,7 +65,7 @@ public sealed class SlipTests : Story
         var next = await Lab.MustAsync("Deploy", "--dry-run", "--node-groups", """{"other":{"Roles":"master data","PerZone":1}}""");
 
         // Real nodes also have the two copies of the security index.
-        Assert.Matches($@"(?s)drain es-a1, es-b1, es-c1: {(Lab.IsReal ? 4 : 2)} copies.*last\s+time", next.Output);
+        Assert.Matches($@"(?s)drain es-a1, es-b1, es-c1: {(Lab.IsReal ? 4 : 2)} shard copies.*last\s+time", next.Output);
     }
 
     private async Task PlansAsync()
@@ -77,11 +78,11 @@ public sealed class SlipTests : Story
 
         Assert.Multiple(
             () => Assert.DoesNotContain("\n  - ", fewer.Infra),
-            // The data volumes are kept, and the root volumes go.
+            // The data volumes are kept, and the root volumes are deleted.
             () => Assert.Matches("\n- 210 USD a month: 3 × m6i.large\n(?s).*- 7.20 USD a month: 90 GiB of gp3 volumes\n", fewer.Infra),
             () => Assert.Contains("takes about 10 s: 3 sets", fewer.Roll),
             () => Assert.DoesNotMatch("(canary|restart) .*es-.2|blocked", fewer.Roll),
-            () => Assert.Matches(@"1\. drain es-a2, es-b2, es-c2: \d copies, .*\n.*stop .*\n.*remove .*keep the volumes", fewer.Roll),
+            () => Assert.Matches(@"1\. drain es-a2, es-b2, es-c2: \d shard copies, .*\n.*stop .*\n.*remove .*keep the volumes", fewer.Roll),
             () => Assert.Null(fewer.Refusal),
             () => Assert.Contains("A volume cannot shrink", smaller.Refusal?.Message),
             () => Assert.Contains("1. start es-a3, es-b3, es-c3", smaller.Roll));
@@ -106,7 +107,7 @@ public sealed class SlipTests : Story
             "es-a2,es-a2.by-quorum,es-b2,es-b2.by-quorum,es-c2,es-c2.by-quorum",
             (await client.SettingsAsync(default)).Given(ElasticsearchClient.ExcludedNames));
         var (outcomes, _) = await Lab.DeployAsync();
-        Assert.Equal("cleared what an interrupted reshaping had left", outcomes["RollService"].Summary);
+        Assert.Equal("cleared the temporary exclusions left by an interrupted change of slots", outcomes["RollService"].Summary);
     }
 
     private async Task DryRunsAndRolesAsync()
@@ -140,13 +141,13 @@ public sealed class SlipTests : Story
         return refused;
     }
 
-    /// <summary>A shard with both copies on slots that fewer slots would remove.</summary>
+    /// <summary>Creates a shard with both copies on slots that are removed when the cluster shrinks to one slot per zone.</summary>
     private async Task FillSecondSlotsAsync(ElasticsearchClient client)
     {
         await ExcludeAsync(client, "es-*1");
         await Lab.CreateIndexAsync(Index);
         await UntilOnlyOnAsync(client, '2');
-        // No node has two copies more than another, so none of them moves back.
+        // The nodes' shard counts differ by at most one, so Elasticsearch does not rebalance.
         await ExcludeAsync(client, null);
         for (var id = 1; id <= Documents; id++) await client.CreateDocumentAsync(Index, $"{id}", """{ "title": "a book" }""", default);
     }
@@ -160,7 +161,10 @@ public sealed class SlipTests : Story
             await Lab.PauseAsync();
     }
 
-    /// <summary>Master and term. Each election begins a new term, so the same one means that there was a master throughout.</summary>
+    /// <summary>
+    /// Returns the elected master and its term. Each election starts a new term, so an unchanged term proves that the cluster never lost
+    /// its master.
+    /// </summary>
     private async Task<string> ElectionAsync()
     {
         using var http = await Lab.HttpAsync();

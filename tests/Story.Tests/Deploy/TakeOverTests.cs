@@ -13,7 +13,7 @@ using Quorum.Stories.Roll;
 
 namespace Quorum.Stories.Deploy;
 
-/// <summary>The embedded AWS after an update of Quorum, and in a checkout that was copied, moved or deleted.</summary>
+/// <summary>Tests the embedded AWS after an update of Quorum, and in a checkout that was copied, moved or deleted.</summary>
 [NeedsProcess("the process of the embedded AWS")]
 public sealed class TakeOverTests : Story
 {
@@ -103,7 +103,10 @@ public sealed class TakeOverTests : Story
         Assert.False(Directory.Exists(Lab.Copy.LocalFolder));
     }
 
-    /// <summary>An earlier version does not end by itself. A script with its command line stands for it.</summary>
+    /// <summary>
+    /// Earlier versions of the embedded AWS keep running after their checkout is deleted. A script with the same command line simulates
+    /// such a process.
+    /// </summary>
     [Fact]
     [FromNothing]
     public async Task Checkout_DeletedAndClonedAgain_EndsTheProcessOfTheDeletedOneAndNoOther()
@@ -130,12 +133,12 @@ public sealed class TakeOverTests : Story
     private static async Task GoesOnAsync(Lab lab)
     {
         var (outcomes, _) = await lab.DeployAsync();
-        // PushToEcr attaches another SBOM, which names the registry's port.
+        // PushToEcr is not checked: it attaches a new SBOM, because the SBOM contains the registry's port.
         Assert.All(["BuildImage", "ProvisionInfra", "RollService"], stage => Assert.Equal(StageResult.Unchanged, outcomes[stage].Result));
         Assert.Empty(outcomes["RollService"].Next);
     }
 
-    /// <summary>Starts a program with the same version number and other content.</summary>
+    /// <summary>Starts a copy of the embedded AWS that has the same version number but a different binary.</summary>
     private static async Task<LocalCloudHealth> RunAnotherVersionAsync(Lab lab, ProgramModule module)
     {
         var folder = lab.At("another-version");
@@ -154,8 +157,8 @@ public sealed class TakeOverTests : Story
     {
         var changes = GraphDiff.Between(released, now).Changes.Where(change => !change.Name.StartsWith("alarm-"))
             .Select(change => Regex.Replace($"{change.Change} {change.Name} {change.Detail}".Trim(), "es-[abc][12]", "SLOT"));
-        // Besides alarms: no volume and no network. A template's change waits for the slot's next instance.
-        // An Auto Scaling group only gets an empty list of target groups, which the release left out.
+        // Alarms are ignored. No volume or network changes, and a launch template change applies only to the slot's next instance.
+        // The Auto Scaling groups only get an empty list of target groups, which the earlier release omitted.
         Assert.Equal(
             [
                 "create dns-authority", "create parameter-initial-masters", "create tunnel-document",
@@ -165,7 +168,8 @@ public sealed class TakeOverTests : Story
             ],
             changes.Distinct().Order(StringComparer.Ordinal));
 
-        // Had the first deployment declared other groups, the released slots would have stayed as they are. Their outputs have no sizes.
+        // The earlier release's slots must also stay unchanged if the first deployment after the update declares different node groups,
+        // even though that release's stack outputs contain no sizes.
         using var aws = new AwsClients(settings);
         var other = settings.Infra with { VolumeSize = 10, NodeGroups = """{ "next": { "Roles": "master data", "PerZone": 1 } }""" };
         var kept = await SlotKeeping.KeepAsync(other, OutputsReader.Read(released.Outputs), aws.Ec2, new(), default);

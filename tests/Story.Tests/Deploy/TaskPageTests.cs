@@ -1,10 +1,12 @@
 namespace Quorum.Stories.Deploy;
 
-/// <summary>The pages of <c>docs/tasks</c> in memory. Team.Tests follows the same pages in a repository from <c>New</c>.</summary>
+/// <summary>
+/// Follows the pages in <c>docs/tasks</c> on an in-memory cluster. Team.Tests follows the same pages in a repository created by <c>New</c>.
+/// </summary>
 [FromNothing]
 public sealed class TaskPageTests : Story
 {
-    /// <summary>Each commit plays a third of the pages in Test.</summary>
+    /// <summary>For each commit, the Test tier runs a third of the pages.</summary>
     public static IEnumerable<TheoryDataRow<string>> Pages => TaskPage.Names.Select(
         (name, row) => new TheoryDataRow<string>(name).WithTrait(Tier.Name, Tier.InTurn(Tier.Test, row, 3, Tier.Ci)));
 

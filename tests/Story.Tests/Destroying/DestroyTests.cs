@@ -9,7 +9,7 @@ using Quorum.Pipeline;
 
 namespace Quorum.Stories.Destroying;
 
-/// <summary>A cluster taken down and deployed again: with its data when it was kept, and as a new one when it was not.</summary>
+/// <summary>A cluster that is destroyed and deployed again has its data if the volumes were kept. Otherwise it starts empty.</summary>
 public sealed class DestroyTests : Story
 {
     private static readonly string[] Volumes = ["es-a1-data", "es-b1-data", "es-c1-data"];
@@ -19,7 +19,7 @@ public sealed class DestroyTests : Story
     {
         await Lab.CreateIndexAsync("kept");
 
-        // AWS deletes no cluster with services, and the embedded AWS neither. A deleted service drains before it is gone.
+        // ECS does not delete a cluster that has services, so Destroy must wait until the deleted services have drained.
         using (var requests = new SentRequests(Lab.Settings.LocalEndpoint))
         {
             Assert.Equal(StageResult.Changed, (await DestroyAsync()).Result);
@@ -51,7 +51,7 @@ public sealed class DestroyTests : Story
         Assert.Equal(6, Directory.GetDirectories(Path.Combine(Lab.Copy.LocalFolder, "volumes")).Length);
     }
 
-    /// <summary>ECS deregisters an instance at its end only while its agent is connected.</summary>
+    /// <summary>ECS deregisters a terminated instance automatically only if the instance's agent was connected.</summary>
     [Fact]
     [FromNothing]
     public async Task Instances_WithSilentAgents_AreDeregisteredByProvisionInfraWhenDeadAndByDestroyAnyway()
@@ -66,14 +66,16 @@ public sealed class DestroyTests : Story
 
         var (outcome, _) = await new ProvisionInfraCommand().RunOnAsync(context);
 
-        Assert.EndsWith($"; deregistered the dead instance {dead.InstanceId} of es-a1", outcome.Summary, StringComparison.Ordinal);
+        Assert.EndsWith($"; deregistered the terminated instance {dead.InstanceId} of es-a1", outcome.Summary, StringComparison.Ordinal);
         var registered = await context.EcsCluster.InstancesAsync(default);
         Assert.Equal(["es-a1", "es-b1", "es-c1"], registered.Select(EcsClusterReader.SlotOf).Order(StringComparer.Ordinal));
         await new DestroyCommand(null, Confirm: context.Settings.ClusterName).RunOnAsync(context);
         Assert.Empty(await Lab.InstancesAsync("running"));
     }
 
-    /// <summary>The embedded AWS loses its stack with the last resource, and the records go only after that.</summary>
+    /// <summary>
+    /// On the embedded AWS, the stack disappears with its last resource. Destroy deletes Quorum's SSM records only afterwards.
+    /// </summary>
     [Fact]
     [FromNothing]
     public async Task Destroy_AfterARunThatDiedBehindTheLastResource_ForgetsTheCluster()

@@ -5,7 +5,7 @@ using Quorum.Stories.Stack;
 
 namespace Quorum.Stories.Destroying;
 
-/// <summary>Destroy names what remains, and says how to delete it only when no data is kept.</summary>
+/// <summary>Destroy lists the remaining resources. It prints commands to delete them only when no data is kept.</summary>
 public sealed class RemainsTests : Story
 {
     private const string Destroy = $"Destroy --confirm {Lab.ClusterName}", Volumes = "es-a1-data+es-b1-data+es-c1-data";
@@ -69,7 +69,7 @@ public sealed class RemainsTests : Story
         Assert.Contains($" {Lab.World.Get<ParameterStore>().All.Count()} parameters under", said);
         Assert.Contains($"in the repository {Lab.Settings.RepositoryName}", said);
 
-        // The AWS CLI would reach a real account.
+        // The output must not contain an AWS CLI command, because that command would run against a real account.
         Assert.DoesNotContain(" aws ", said);
         await Lab.MustAsync(Assert.Single(PrintedAdvice.AllCommands(said)));
         var backups = Regex.Match(said, @"last copy.*\n +rm -r (\S+)").Groups[1].Value;

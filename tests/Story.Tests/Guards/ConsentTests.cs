@@ -9,10 +9,13 @@ using Quorum.Stories.Stack;
 
 namespace Quorum.Stories.Guards;
 
-/// <summary>Consent names exactly what it is for, and a parameter file cannot give what is meant for one run.</summary>
+/// <summary>
+/// A confirmation applies only to the exact name that it specifies. A parameter file cannot supply a confirmation that is meant for a
+/// single run.
+/// </summary>
 public sealed class ConsentTests : Story
 {
-    /// <summary>The lab's settings as if they had been typed, and not read from its files.</summary>
+    /// <summary>The lab's settings as if they came from the command line instead of a file.</summary>
     private QuorumSettings Typed => Lab.Settings with { Origin = null };
 
     [Fact]
@@ -92,7 +95,7 @@ public sealed class ConsentTests : Story
         Assert.NotNull(await RefusalAsync(Lab.Settings));
         Assert.Null(await RefusalAsync(Typed));
         Assert.Null(await RefusalAsync(Lab.Settings, Lab.ClusterName));
-        Assert.Contains("let in 203.0.113.0/24", await RefusalAsync(withAccess, Lab.ClusterName));
+        Assert.Contains("allow access from 203.0.113.0/24", await RefusalAsync(withAccess, Lab.ClusterName));
 
         Lab.Commit("Diverge");
         var job = new Dictionary<string, string>
@@ -124,11 +127,11 @@ public sealed class ConsentTests : Story
         var refusal = await RefusalAsync(Typed);
 
         Assert.Contains("disable user ada", refusal);
-        Assert.Contains("change the rights of role watcher", refusal);
+        Assert.Contains("change the permissions of role watcher", refusal);
 
         using var context = new StageContext(Lab.Settings, Lab.Clock);
         var cluster = await context.ReadClusterAsync(Lab.Cancellation);
-        context.ListedRemovals.Add("change the rights of role watcher");
+        context.ListedRemovals.Add("change the permissions of role watcher");
         var guard = new RemovalGuard(context, null);
         await Assert.ThrowsAsync<StageException>(() => guard.RequireForDefinitionsAsync(cluster, Lab.Cancellation));
     }
@@ -144,7 +147,7 @@ public sealed class ConsentTests : Story
 
         Lab.SwitchTo(commit);
 
-        Assert.Contains("give the login back to user ada", await RefusalAsync(Lab.Settings));
+        Assert.Contains("re-enable user ada", await RefusalAsync(Lab.Settings));
     }
 
     private async Task<string?> RefusalAsync(QuorumSettings settings, string? confirm = null)

@@ -53,7 +53,7 @@ public sealed class DataGuardTests : Story
 
         var preview = await Lab.MustAsync($"{NewVolume} --dry-run");
 
-        Assert.Contains("would take vol-", preview.Output);
+        Assert.Contains("would remove vol-", preview.Output);
         Assert.DoesNotContain(other, preview.Output);
     }
 
@@ -111,7 +111,7 @@ public sealed class DataGuardTests : Story
 
         var resumed = await Lab.MustAsync(NewVolume);
 
-        Assert.Contains("has given up vol-", resumed.Output);
+        Assert.Contains("removed vol-", resumed.Output);
         Assert.DoesNotContain(newer, resumed.Output);
     }
 }

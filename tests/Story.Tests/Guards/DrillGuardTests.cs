@@ -6,7 +6,7 @@ using Quorum.Snapshots.Restore;
 
 namespace Quorum.Stories.Guards;
 
-/// <summary>The restore drill notices when the restored index is not what was saved.</summary>
+/// <summary>The restore drill detects a restored index that differs from the original.</summary>
 public sealed class DrillGuardTests : Story
 {
     private const string Event = """{"@timestamp":"2027-01-01T00:00:00Z"}""";

@@ -19,14 +19,14 @@ public sealed class InterruptedReplacementTests : Story
         var instances = slots.ConvertAll(slot => slot.SpotInstances.Single());
         await Lab.StopAsync("es-a1");
 
-        // A group whose slot is not in the goal is left alone.
+        // Quorum ignores an Auto Scaling group whose slot is not part of the roll's goal.
         Assert.Single(await new SpotSlots(context.Aws, new(Lab.ClusterName, site.Present.Slots.Take(1))).FindAsync(Lab.Cancellation));
 
-        // The slot es-a1 is stopped and not switched, while es-b1 is switched and runs.
+        // Slot es-a1 is stopped but not yet switched to On-Demand. Slot es-b1 is switched but still running.
         await SwitchAsync(1);
         Assert.Equal(0, await TerminationsAsync(RollEnd.Running));
 
-        // Its task is still stopping.
+        // The task of es-b1 has not finished stopping.
         await site.Ecs.StopAsync(1, Lab.Cancellation);
         Assert.Equal(0, await TerminationsAsync(RollEnd.Running));
 

@@ -3,10 +3,10 @@ using Quorum.Stories.Outages;
 
 namespace Quorum.Stories.Histories;
 
-/// <summary>Advice never switches to a commit that lacks something which is deployed.</summary>
+/// <summary>Quorum never advises switching to a commit that lacks a deployed change.</summary>
 public sealed class AdvisedCommitTests : Story
 {
-    private const string DryRunFirst = "after a look at ./build.sh Deploy --dry-run";
+    private const string DryRunFirst = "after checking ./build.sh Deploy --dry-run";
 
     internal override Shape Shape => Crew.Start;
 
@@ -31,7 +31,7 @@ public sealed class AdvisedCommitTests : Story
         await Lab.UntilAsync(Lab.IsWhole);
     }
 
-    /// <param name="release">Releases before 1.3.0 have recorded only the commit.</param>
+    /// <param name="release">Null for a release before 1.3.0, which recorded only the commit.</param>
     [Theory]
     [InlineData("1.2.9")]
     [InlineData(null)]
@@ -87,7 +87,7 @@ public sealed class AdvisedCommitTests : Story
         new StruckSlot(Lab, "es-c1").Do(Outage.Named("zone-gone").Begin);
         await Lab.UntilAsync(status => status.Problem?.Name == "no-instance");
 
-        var advice = Assert.Single((await Lab.RunAsync("Status")).Output.Split('\n'), line => line.Contains("put zoneLetters="));
+        var advice = Assert.Single((await Lab.RunAsync("Status")).Output.Split('\n'), line => line.Contains("set \"zoneLetters\": ["));
 
         Assert.DoesNotMatch("--skip|git switch", advice);
     }
@@ -112,7 +112,7 @@ public sealed class AdvisedCommitTests : Story
     public async Task Advice_AfterAnInterruptedDeploymentOfEdits_StaysInTheCheckoutThatHasThem()
     {
         Lab.ConfigureRecovery("70mb");
-        Assert.False((await Lab.RunAsync("Deploy", interruptAt: "back, recovered")).Succeeded);
+        Assert.False((await Lab.RunAsync("Deploy", interruptAt: "rejoined and recovered")).Succeeded);
         Assert.DoesNotMatch("git switch|--dry-run", (await Lab.RunAsync("Status")).Output);
 
         Lab.Commit("Recover faster");

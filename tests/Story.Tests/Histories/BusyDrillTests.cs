@@ -8,7 +8,7 @@ namespace Quorum.Stories.Histories;
 
 public sealed class BusyDrillTests : Story
 {
-    /// <summary>The nightly opens no issue for a drill that is busy.</summary>
+    /// <summary>The nightly workflow opens no GitHub issue when another run's lock blocks the drill.</summary>
     [Fact]
     public async Task RestoreDrill_WhileAnotherRunHoldsTheLock_IsBusy()
     {

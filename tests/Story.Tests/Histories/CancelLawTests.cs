@@ -3,14 +3,14 @@ using Quorum.Stories.Interruptions;
 
 namespace Quorum.Stories.Histories;
 
-/// <summary>A cancelled run stops, reports, and leaves the next run free to go on.</summary>
+/// <summary>A cancelled run stops, reports the cancellation, and lets the next run resume the work.</summary>
 public sealed class CancelLawTests
 {
     private const int SampledHistories = 2, ShownFailures = 3;
 
-    public CancelLawTests() => Assert.SkipWhen(OperatingSystem.IsWindows(), "the law changes volumes as a POSIX machine has them");
+    public CancelLawTests() => Assert.SkipWhen(OperatingSystem.IsWindows(), "changing the volumes requires a POSIX system");
 
-    /// <summary>The situations whose command a workflow runs.</summary>
+    /// <summary>The situations whose command is used in a GitHub workflow.</summary>
     public static TheoryData<string> OfTheWorkflows => [.. Names()];
 
     [Theory]

@@ -6,23 +6,23 @@ using static Quorum.Testing.PromiseBrokenException;
 
 namespace Quorum.Stories.Histories;
 
-/// <summary>How a cancel meets a run at one of its writes.</summary>
+/// <summary>How a run is cancelled at one of its write requests.</summary>
 internal enum Cancel
 {
-    /// <summary>The signal comes while the write is on its way.</summary>
+    /// <summary>The signal arrives while the write request is in flight.</summary>
     During,
 
-    /// <summary>The signal comes a moment later, while the run waits.</summary>
+    /// <summary>The signal arrives shortly after the write, while the run is waiting.</summary>
     After,
 
-    /// <summary>The run is killed there, as one is that has not ended in time.</summary>
+    /// <summary>The run is killed at the write, as happens when a cancelled run does not exit in time.</summary>
     Killed,
 }
 
 /// <summary>Cancels one situation's command as GitHub does, and starts the next run at once.</summary>
 internal sealed class CancelTrial(Lab lab, Situation situation, SavedState start, Origin origin)
 {
-    /// <summary>GitHub's second signal comes after this time, and ends the build without a report.</summary>
+    /// <summary>After this time, GitHub sends a second signal, which terminates the build without a report.</summary>
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(7.5);
 
     private static readonly TimeSpan Moment = TimeSpan.FromMilliseconds(100);
@@ -31,14 +31,14 @@ internal sealed class CancelTrial(Lab lab, Situation situation, SavedState start
 
     public List<(Point Point, Cancel Cancel)> Histories { get; private set; } = [];
 
-    /// <summary>Plants the fault that the signal ends at the step's shell.</summary>
+    /// <summary>Plants a bug: the workflow step's shell does not forward the signal to the build.</summary>
     public bool LosesTheSignal { get; set; }
 
     private bool IsLockHeld =>
         Origin.ParametersOf(lab).TryGetValue($"{lab.Settings.ParameterPath}/roll/lock", out var held)
         && (string?)JsonNode.Parse(held)!["token"] is { Length: > 0 };
 
-    /// <summary>Runs the command once without a cancel, which shows its writes and its end.</summary>
+    /// <summary>Runs the command once without cancelling it, to record its writes and its final state.</summary>
     public static async Task<CancelTrial> BeginAsync(Lab lab, Situation situation)
     {
         await situation.SetUp(lab);
@@ -59,7 +59,7 @@ internal sealed class CancelTrial(Lab lab, Situation situation, SavedState start
             Histories = [.. from point in points from cancel in CancelsAt(point) select (point, cancel)],
         };
 
-        // The law of interruptions kills a run at each write. Here it matters only that the next one meets its lock.
+        // The interruption tests already kill a run at every write. This test only needs the next run to find an abandoned lock.
         IEnumerable<Cancel> CancelsAt(Point point)
         {
             yield return Cancel.During;
@@ -68,7 +68,7 @@ internal sealed class CancelTrial(Lab lab, Situation situation, SavedState start
         }
     }
 
-    /// <exception cref="PromiseBrokenException">The law does not hold.</exception>
+    /// <exception cref="PromiseBrokenException">The property is violated.</exception>
     public async Task PlayAsync(Point point, Cancel cancel)
     {
         await lab.RestoreAsync(start);
@@ -79,7 +79,7 @@ internal sealed class CancelTrial(Lab lab, Situation situation, SavedState start
         LabRun? next = null;
         await new Runner().RunAsync(async () => next = await lab.RunAsync(situation.Command));
         Require(next!.Succeeded, "the next run failed");
-        var hasWaited = next.Output.Contains("Waiting for the lock of", StringComparison.Ordinal);
+        var hasWaited = next.Output.Contains("Waiting for the lock that", StringComparison.Ordinal);
         Require(hasWaited == isLockLeft, "the next run must say that it waits for the lock, and only when it does");
 
         var differences = (await Facts.ReadAsync(lab, origin)).DifferencesFrom(_whole);

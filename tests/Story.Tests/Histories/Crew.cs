@@ -9,7 +9,9 @@ namespace Quorum.Stories.Histories;
 
 internal enum Desk { Ann, Ben }
 
-/// <summary>Two desks and the main branch's job, which share one cluster. They take turns in the lab's one checkout.</summary>
+/// <summary>
+/// Simulates two workstations and the main branch's CI job, which share one cluster. They take turns using the lab's only checkout.
+/// </summary>
 internal sealed class Crew(Lab lab)
 {
     public const string Users = "cluster/users.json", Policy = "cluster/ilm/shop.json";
@@ -33,14 +35,14 @@ internal sealed class Crew(Lab lab)
     public void Retain(int days) =>
         lab.Copy.Write(Policy, """{"policy":{"phases":{"delete":{"min_age":"#d","actions":{"delete":{}}}}}}""".Replace("#", $"{days}"));
 
-    /// <summary>Leaves the checkout on a branch, without any edit.</summary>
+    /// <summary>Switches to a branch and discards all uncommitted changes.</summary>
     public void SwitchTo(string branch)
     {
         lab.Git("switch", "--discard-changes", branch);
         lab.Git("clean", "--force", "-d");
     }
 
-    /// <summary>Commits a change on the main branch, some seconds after all others.</summary>
+    /// <summary>Commits a change on the main branch, with a later timestamp than all previous commits.</summary>
     public async Task<string> PushAsync(Action? edit = null)
     {
         await lab.Clock.Delay(TimeSpan.FromSeconds(2), lab.Cancellation);
@@ -58,7 +60,7 @@ internal sealed class Crew(Lab lab)
         lab.Git("prune");
     }
 
-    /// <param name="commit">Null for the newest one.</param>
+    /// <param name="commit">The commit to check out, or null for the newest commit on main.</param>
     public Task<LabRun> InTheJobAsync(string command, string? commit = null)
     {
         SwitchTo("main");
@@ -66,7 +68,10 @@ internal sealed class Crew(Lab lab)
         return lab.RunInJobAsync(command);
     }
 
-    /// <summary>The record knows a desk by a hash of its folder. So Ben's turn changes that hash in the record, and back.</summary>
+    /// <summary>
+    /// Runs a command on a workstation. The deployment record identifies a workstation by a hash of its folder, so the second workstation
+    /// is simulated by temporarily changing that hash.
+    /// </summary>
     public async Task<LabRun> AtAsync(Desk desk, string command)
     {
         if (desk == Desk.Ben) SwapTheDesks();
@@ -78,7 +83,7 @@ internal sealed class Crew(Lab lab)
     public async Task<bool> CanLogInAsync(string name) =>
         (await lab.GetAsync("/_security/user")).AsObject().Any(user => user.Key.Contains(name) && (bool)user.Value!["enabled"]!);
 
-    /// <summary>Changes the text of the record of what is deployed.</summary>
+    /// <summary>Edits the text of the deployment record.</summary>
     public void Rewrite(Func<string, string> change) => lab.World.Do(() =>
     {
         var parameters = lab.World.Get<ParameterStore>();
@@ -86,7 +91,7 @@ internal sealed class Crew(Lab lab)
         parameters.Put(record with { Kept = change(record.Kept) });
     });
 
-    /// <summary>Leaves only what release 1.3.0 recorded.</summary>
+    /// <summary>Reduces the deployment record to the fields that release 1.3.0 wrote.</summary>
     public void RecordAsTheLastRelease() => Rewrite(text =>
         Regex.Replace(text, "\"(manifest|history|beforeRejected)\"", "\"unknown-$1\"").Replace(QuorumRelease.Own, "1.3.0"));
 

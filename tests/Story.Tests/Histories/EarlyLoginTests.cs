@@ -3,7 +3,7 @@ using Quorum.Stories.Outages;
 
 namespace Quorum.Stories.Histories;
 
-/// <summary>Removed and new logins do not wait for the roll.</summary>
+/// <summary>Deploy adds and removes logins without waiting for the roll.</summary>
 public sealed class EarlyLoginTests : Story
 {
     private const int Works = 200, Refused = 401;
@@ -46,7 +46,7 @@ public sealed class EarlyLoginTests : Story
         var refused = await Crew.InTheJobAsync("Deploy", old);
 
         Assert.False(refused.Succeeded);
-        Assert.Contains("give the login back to user bob", refused.Output);
+        Assert.Contains("re-enable user bob", refused.Output);
     }
 
     [Fact]
@@ -57,9 +57,9 @@ public sealed class EarlyLoginTests : Story
         Lab.Copy.Write(Crew.Users, """{"ada":{"roles":["watch"]}}""");
         Lab.Set("ElasticsearchVersion", "8.19.26");
 
-        var deployment = await Lab.RunAsync("Deploy", interruptAt: "back, recovered");
+        var deployment = await Lab.RunAsync("Deploy", interruptAt: "rejoined and recovered");
 
-        Assert.Matches("(?s)tried again after the roll.*refuses role watch.*back, recovered", deployment.Output);
+        Assert.Matches("(?s)try again after the roll.*refuses role watch.*rejoined and recovered", deployment.Output);
         Assert.Equal(Works, await logins.StatusAsync(await logins.PasswordAsync("bob")));
     }
 
@@ -72,6 +72,6 @@ public sealed class EarlyLoginTests : Story
 
         var deployment = await Lab.MustAsync("Deploy");
 
-        Assert.Matches("(?s)warning: .*tried again after the roll.*disabled user bob", deployment.Output);
+        Assert.Matches("(?s)warning: .*try again after the roll.*disabled user bob", deployment.Output);
     }
 }

@@ -10,11 +10,11 @@ using Quorum.Settings;
 
 namespace Quorum.Stories.Histories;
 
-/// <summary>What one commit does to the files of a checkout. Deploy may refuse it, but it is no bad input.</summary>
-/// <param name="Name">The setting or the file, and the value where it is not derived.</param>
+/// <summary>The file changes of one commit. They are always valid input, although Deploy may refuse to apply them.</summary>
+/// <param name="Name">The name of the setting or file, plus the value unless it is derived automatically.</param>
 internal sealed record Edit(string Name, Action<Lab> Apply)
 {
-    /// <summary>Another edit without which this one has no effect. <see cref="Apply"/> makes both.</summary>
+    /// <summary>Another edit that this edit needs in order to take effect. <see cref="Apply"/> applies both.</summary>
     public Edit? Needs { get; private init; }
 
     public Edit After(Edit needed) => new(Name, needed.Apply + Apply) { Needs = needed };
@@ -23,14 +23,14 @@ internal sealed record Edit(string Name, Action<Lab> Apply)
 }
 
 /// <summary>
-/// Has edits for every setting of the schema, for the image's files and for <c>cluster/</c>. A new setting gets a value
-/// from its example, type, range or choices. Where those give none, <see cref="Uncovered"/> names it.
+/// Provides edits for every setting of the schema, for the image's files and for <c>cluster/</c>. A new setting's value is derived from its
+/// example, type, range or choices. If no value can be derived, <see cref="Uncovered"/> lists the setting.
 /// </summary>
 internal static class Edits
 {
     private const string Group = "NodeGroups.", Account = "000000000000", Subnet = "subnet-0123456789abcde";
 
-    /// <summary>The cluster that the edits are made for. It has a deploy role.</summary>
+    /// <summary>The cluster to which the edits apply. It has a deploy role.</summary>
     public static readonly Shape Start = Shape.Empty
         .With(("InfraOptions", "gitHubRepository=octo-org@1234/octo-repo@5678"))
         .Then("deployed", lab => lab.MustAsync("Deploy"));
@@ -47,7 +47,7 @@ internal static class Edits
         ["ZoneCount"] = "it has one allowed value",
     };
 
-    /// <summary>Values that cannot be derived. An option's value may bring a second option along.</summary>
+    /// <summary>Sample values that cannot be derived from the schema. A sample may also set a second option.</summary>
     private static readonly Dictionary<string, string[]> Samples = new()
     {
         ["ClusterName"] = ["quorum-other"],
@@ -83,7 +83,7 @@ internal static class Edits
         [$"{Group}LoadBalancer"] = ["false"],
     };
 
-    /// <summary>The files that a setting's sample names.</summary>
+    /// <summary>The files that a setting's sample value refers to.</summary>
     private static readonly Dictionary<string, (string Path, string Text)[]> NamedFiles = new()
     {
         ["ElasticsearchYml"] = [("images/elasticsearch/elasticsearch.own.yml", "indices.memory.index_buffer_size: 20%")],
@@ -91,7 +91,7 @@ internal static class Edits
             [(".nuke/parameters.lender.json", "{}"), ("cluster/ilm/lent.lender.json", """{"policy":{"phases":{}}}""")],
     };
 
-    /// <summary>One definition of each kind, with a # where a second commit changes a number.</summary>
+    /// <summary>One definition of each kind. The # is a placeholder for a number that a second commit changes.</summary>
     private static readonly Dictionary<string, string> Definitions = new()
     {
         ["settings"] = """{"persistent":{"search.max_buckets":2000#}}""",
@@ -108,7 +108,7 @@ internal static class Edits
 
     public static IReadOnlyList<Edit> All { get; } = [.. Schema.SelectMany(EditsOf), .. OfFiles(), .. OfClusterFolder()];
 
-    /// <summary>The settings and the kinds of definition that have neither an edit nor a reason.</summary>
+    /// <summary>The settings and the kinds of definition that have no edit and are not explicitly excluded.</summary>
     public static IEnumerable<string> Uncovered =>
     [
         .. Schema.Where(key => !EditsOf(key).Any()).Select(key => key.Name).Except(LeftOut.Keys),
@@ -131,7 +131,7 @@ internal static class Edits
             (lab, value) => SetInGroup(lab, key.Name, value))),
     ];
 
-    /// <summary>Returns the first edit of a setting or a file, or the one with this whole name.</summary>
+    /// <summary>Returns the edit with this exact name, or the first edit of the setting or file with this name.</summary>
     public static Edit Named(string name) => All.First(edit => edit.Name == name || edit.Name.Split('=')[0] == name);
 
     private static IEnumerable<Edit> EditsOf(Key key)

@@ -2,7 +2,7 @@ using Quorum.Models.Kernel;
 
 namespace Quorum.Stories.Histories;
 
-/// <summary>Plays <see cref="GraphTrial"/> on generated git graphs.</summary>
+/// <summary>Runs <see cref="GraphTrial"/> on generated git histories.</summary>
 public sealed class GraphLawTests
 {
     private const int MovesInASample = 5, Moves = 12;

@@ -8,10 +8,13 @@ using static Quorum.Testing.PromiseBrokenException;
 
 namespace Quorum.Stories.Histories;
 
-// The moves that need no commit, and the choice of an edit.
+// This part contains the actions that need no commit, and the random choice of an edit.
 internal sealed partial class GraphTrial
 {
-    /// <summary>The first three mean another cluster. The trial's own edits cover the others.</summary>
+    /// <summary>
+    /// Settings and files that are excluded from random edits. A different name, region or account would select another cluster, and the
+    /// test edits these files itself.
+    /// </summary>
     private static readonly string[] NotEdited =
         ["ClusterName", "DeployRegion", "DeployAccount", "cluster/users", "cluster/ilm", "README.md"];
 
@@ -20,7 +23,7 @@ internal sealed partial class GraphTrial
     {
         var all = Edits.All.Where(edit => !NotEdited.Any(edit.Name.StartsWith));
 
-        // Most edits are options of the stack, so files get a chance of their own.
+        // Most edits change stack options, so pick only from the file edits half of the time.
         var files = all.Where(edit => edit.Name.Split('=')[0].IndexOfAny(['.', '/']) >= 0 || edit.Name == "Dockerfile");
         foreach (var edit in Pick([all, files]).OrderBy(_ => chance.NextUInt64()))
         {

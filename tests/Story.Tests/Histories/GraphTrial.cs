@@ -6,17 +6,17 @@ using static Quorum.Testing.PromiseBrokenException;
 namespace Quorum.Stories.Histories;
 
 /// <summary>
-/// Plays a team's days as a seed chooses them. It keeps its own list of what only a hotfix has, and holds each run without consent
-/// against these laws:
+/// Runs a seeded random sequence of team actions, and tracks which changes exist only in a hotfix. Checks these properties for each run
+/// that has no confirmation:
 /// <list type="number">
-/// <item>No run takes away what its history has never declared, or gives back a login that was ended.</item>
-/// <item>A job at the newest commit of main is never asked, once main has all that was deployed.</item>
-/// <item>A rollback stands until the configuration that failed has changed.</item>
-/// <item>The advice of a look names no commit that is gone, and changes nothing that was deployed.</item>
-/// <item>No run undoes a setting or a file of a hotfix that its history lacks.</item>
-/// <item>A rollback brings the former image back, whatever has restarted the nodes since.</item>
-/// <item>A job renews the certificates, even if it is refused.</item>
-/// <item>After each move, any one node can be stopped and comes back.</item>
+/// <item>No run removes something that its git history never declared, or re-enables a disabled login.</item>
+/// <item>A job at the newest commit of main needs no confirmation once main contains every deployed change.</item>
+/// <item>A rollback stays in effect until the configuration that failed has changed.</item>
+/// <item>The advice of a read-only command refers to no deleted commit, and changes nothing that was deployed.</item>
+/// <item>No run reverts a setting or file from a hotfix that is missing from its git history.</item>
+/// <item>A rollback restores the previous image, even if the nodes have been restarted since the deployment.</item>
+/// <item>A job renews the certificates, even if its deployment is refused.</item>
+/// <item>After each action, any single node can be stopped and started again.</item>
 /// </list>
 /// </summary>
 internal sealed partial class GraphTrial(Lab lab, SeededRandom chance)
@@ -32,12 +32,12 @@ internal sealed partial class GraphTrial(Lab lab, SeededRandom chance)
     private int _volumeSize = 100;
     private bool _hasBob = true, _mayHaveRejected;
 
-    /// <summary>The digests that a rollback has taken back, while main still has their configuration.</summary>
+    /// <summary>The image digests that were rolled back. Set only while main still contains their configuration.</summary>
     private List<string>? _rejected;
 
     public List<string> Moves { get; } = [];
 
-    /// <param name="plantedBug">Runs before each move.</param>
+    /// <param name="plantedBug">Runs before each action.</param>
     public async Task PlayAsync(int moves, Action? plantedBug = null)
     {
         _commits.Add(_crew.Head);
@@ -60,7 +60,7 @@ internal sealed partial class GraphTrial(Lab lab, SeededRandom chance)
 
     private async Task PushAsync()
     {
-        // The hotfix changes the users and the retention, and a conflict would be a person's to decide.
+        // A hotfix changes the users and the retention. Editing them on main too would cause a merge conflict.
         Action[] edits = [Nothing, Comment, SwapThePipeline, Reconfigure];
         if (_hotfix is null) edits = [.. edits, ShortenOrEndBob];
 
@@ -98,11 +98,11 @@ internal sealed partial class GraphTrial(Lab lab, SeededRandom chance)
 
     private async Task DeployFromADeskAsync()
     {
-        // Without a new commit, main would be older than the hotfix, and a person may go back to it.
+        // Without a new commit, main would be an ancestor of the hotfix, and a person is allowed to deploy an older commit.
         _commits.Add(await _crew.PushAsync());
         lab.Copy.Write("shop/notes.md", "Another team's edit.");
 
-        // A desk may take its own uncommitted edits back.
+        // Use the other workstation, because a workstation is allowed to revert its own uncommitted edits.
         var desk = _hotfix is { IsCommitted: false } ? Other(_hotfix.Desk) : Pick([Desk.Ann, Desk.Ben]);
         var run = await JudgedAsync(() => _crew.AtAsync(desk, "Deploy"), isNewest: true);
         Require(run.Succeeded || _hotfix is not null, $"a desk with the newest commit was stopped: {run.Output}");
@@ -169,7 +169,7 @@ internal sealed partial class GraphTrial(Lab lab, SeededRandom chance)
         Require(good.SequenceEqual(await DigestsAsync()), "the rollback has not brought the former image back");
     }
 
-    /// <summary>The on-call enlarges the disks, while main has another change that waits for its reviewers.</summary>
+    /// <summary>Enlarges the disks as an on-call engineer would, while another change on main is waiting for approval.</summary>
     private async Task ProvisionAsync()
     {
         if (_hotfix is not null || _mayHaveRejected) return;
@@ -211,7 +211,7 @@ internal sealed partial class GraphTrial(Lab lab, SeededRandom chance)
         return run;
     }
 
-    /// <param name="isNewest">The newest commit of main may take away what main has taken out on purpose.</param>
+    /// <param name="isNewest">Whether the run used the newest commit of main, which may apply main's intentional removals.</param>
     private void RequireNoLoss(Holdings before, Holdings after, bool isNewest)
     {
         var lost = before.LostIn(after);

@@ -24,7 +24,7 @@ public sealed class HeadlineTests : Story
         await Lab.MustAsync("Smoke");
 
         var lines = StepSummary.Render(Lab.LastReport()).Split('\n');
-        Assert.StartsWith($"## ⚠️ {Cluster} at {deployed}: Smoke passed, but found 1 change by hand", lines[0]);
+        Assert.StartsWith($"## ⚠️ {Cluster} at {deployed}: Smoke passed, but found 1 manual change", lines[0]);
         Assert.Contains(lines.TakeWhile(line => !line.StartsWith('|')), line => line.Contains("tidy", StringComparison.Ordinal));
     }
 
@@ -56,7 +56,7 @@ public sealed class HeadlineTests : Story
         Assert.DoesNotContain("BuildImage failed", run.Output, StringComparison.Ordinal);
     }
 
-    /// <summary>"Before it changed the cluster" is a promise, so a deployment that has stopped a node must not say it.</summary>
+    /// <summary>A deployment that has stopped a node must not claim that it stopped "before it changed the cluster".</summary>
     [Fact]
     [Trait(Tier.Name, Tier.Ci)]
     public async Task Deploy_ThatEndsBadlyAfterAChange_SaysHowFarItCame()
@@ -94,6 +94,6 @@ public sealed class HeadlineTests : Story
         Assert.Contains("3 of 4 slots rolled, 1 slot added, 1 slot removed", HtmlReport.Render(report), StringComparison.Ordinal);
     }
 
-    /// <returns>The new commit as people read it.</returns>
+    /// <returns>The abbreviated id of the new commit.</returns>
     private string Commit(string subject) => Lab.Commit(subject)[..8];
 }

@@ -2,10 +2,10 @@ namespace Quorum.Stories.Histories;
 
 /// <summary>Two commits on top of <see cref="Edits.Start"/>. The first is deployed, and the second is proposed.</summary>
 /// <param name="First">The edit that the first commit has, if any.</param>
-/// <param name="Second">The edit that the second commit has in its place, if any.</param>
+/// <param name="Second">The edit that the second commit has instead of the first edit, if any.</param>
 internal sealed record History(string Name, Edit? First, Edit? Second)
 {
-    /// <summary>Each edit is made, and taken back. That gives the downgrades, the smaller volumes and the removals.</summary>
+    /// <summary>Each edit is both applied and reverted. The reverts cover downgrades, smaller volumes and removals.</summary>
     public static IReadOnlyList<History> All { get; } =
     [
         .. Edits.All.Select(edit => new History($"{edit}", edit.Needs, edit)),
@@ -21,14 +21,14 @@ internal sealed record History(string Name, Edit? First, Edit? Second)
 
     private static Edit AllowDowngrade => new("AllowVersions=downgrade", lab => lab.Set("AllowVersions", "downgrade"));
 
-    /// <summary>Returns the first history of a setting or a file, or the one with this whole name.</summary>
+    /// <summary>Returns the history with this exact name, or the first history of the setting or file with this name.</summary>
     public static History Named(string name) =>
         All.First(history => history.Name == name || history.Name.Split('=')[0] == name);
 
     private static History Swap(string first, string second) =>
         new($"{second} for {first}", Edits.Named(first), Edits.Named(second));
 
-    /// <summary>The commit also names what its edit destroys.</summary>
+    /// <summary>Creates a history whose commit applies an edit and explicitly allows it to destroy the given resources.</summary>
     private static History Allowing(string edit, string resources)
     {
         var consent = new Edit($"allowed {edit}", lab => Edits.SetOption(lab, "allow", resources));

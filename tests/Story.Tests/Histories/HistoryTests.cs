@@ -7,7 +7,7 @@ using Quorum.Testing.Machine;
 
 namespace Quorum.Stories.Histories;
 
-/// <summary>The record of the deployments, and the target that shows it.</summary>
+/// <summary>Tests the recorded deployment history and the History target.</summary>
 public sealed class HistoryTests : Story
 {
     internal override Shape Shape => Crew.Start;
@@ -32,7 +32,9 @@ public sealed class HistoryTests : Story
         await Lab.RunAsync("Deploy");
         var history = (await Lab.RunAsAsync("nightly", "History")).Output;
 
-        Assert.Matches($@"(?m)^5 .* {commit[..8]} with edits  failed, and its slots were rolled back\s+no.such.setting \(added\)", history);
+        Assert.Matches(
+            $@"(?m)^5 .* {commit[..8]} with uncommitted changes  failed, and its slots were rolled back\s+no.such.setting \(added\)",
+            history);
         Assert.Matches($@"(?m)^4 +\d+-.* UTC  {Environment.UserName}  {commit[..8]}  completed\s+{change}", history);
     }
 
@@ -79,7 +81,7 @@ public sealed class HistoryTests : Story
         foreach (var number in Enumerable.Range(1, 22)) await RecordAsync(number);
         var before = await Lab.MustAsync("History");
 
-        // The number of chunks depends on how the text compresses, so the last kill is the one just before the record's own write.
+        // The number of history chunks depends on compression, so loop until the run is killed at its write of the deployment record.
         for (var write = 1; ; write++)
         {
             var killed = new Runner(diesAt: write);
@@ -99,7 +101,7 @@ public sealed class HistoryTests : Story
     private void WriteList(int number, string word) =>
         Lab.Copy.Write($"images/elasticsearch/config/lists/synonyms-of-shop-{number}.txt", $"{word}, word{number}");
 
-    /// <summary>Records a deployment that changes one file, without the roll of so many slots.</summary>
+    /// <summary>Records a deployment that changes one file, without actually rolling the 60 slots.</summary>
     private async Task RecordAsync(int number)
     {
         WriteList(number, "second");

@@ -8,9 +8,9 @@ using Quorum.Stack.Graph;
 namespace Quorum.Stories.Histories;
 
 /// <summary>
-/// What a cluster has that a deployment could take away, read past Quorum's guards. A slot, a user, a key, the end of a login or a
-/// definition counts 1, a schedule counts its snapshots, and a retention counts its days.
-/// Retentions are found by their names, so a new one is covered.
+/// Everything that a deployment could remove from a cluster, read independently of Quorum's guards. Each item has an amount: snapshots per
+/// day for a schedule, days for a retention, and 1 for a slot, user, key, disabled login or definition. Retentions are recognized by their
+/// field names, so new ones are covered automatically.
 /// </summary>
 internal sealed partial class Holdings
 {
@@ -52,7 +52,10 @@ internal sealed partial class Holdings
         return holdings;
     }
 
-    /// <summary>Names what is gone or smaller later on. A retention that is gone keeps for ever.</summary>
+    /// <summary>
+    /// Lists the items that are missing or smaller in a later state. A removed retention is not a loss, because the data is then kept
+    /// forever.
+    /// </summary>
     public List<string> LostIn(Holdings later) =>
     [
         .. from held in _amounts

@@ -1,6 +1,6 @@
 namespace Quorum.Stories.Histories;
 
-/// <summary>A push undoes no setting or file that its history never had.</summary>
+/// <summary>A push does not revert a deployed setting or file that its git history never contained.</summary>
 public sealed class HotfixTests : Story
 {
     private const string Queue = "thread_pool.write.queue_size", Type = "SlotInstanceType r6i.xlarge → m6i.large";
@@ -28,7 +28,7 @@ public sealed class HotfixTests : Story
             var refused = await Crew.InTheJobAsync(command);
 
             Assert.False(refused.Succeeded, refused.Output);
-            var listed = refused.Output.Split("a deployment would:")[^1];
+            var listed = refused.Output.Split("A deployment from this checkout would:")[^1];
             Assert.All([Type, Queue, "config/words.txt", "pipeline tidy", "infra/Queue.cs"], name => Assert.Contains(name, listed));
             Assert.DoesNotContain("indices.recovery", listed);
         }
@@ -47,7 +47,7 @@ public sealed class HotfixTests : Story
         var refused = await Crew.InTheJobAsync("Deploy");
 
         Assert.False(refused.Succeeded, refused.Output);
-        Assert.Matches("(?s)a deployment would:.*(kibana.yml|requestTimeout)", refused.Output);
+        Assert.Matches("(?s)A deployment from this checkout would:.*(kibana.yml|requestTimeout)", refused.Output);
     }
 
     [Fact]
@@ -78,7 +78,7 @@ public sealed class HotfixTests : Story
 
         Assert.False(refused.Succeeded);
         Assert.Matches(@"(?m)^held-back(=|<<\S+\s+)true", Lab.LastStepOutputs());
-        Assert.Contains("the nodes' certificates now last until", refused.Output);
+        Assert.Contains("the nodes' certificates are now valid until", refused.Output);
         Assert.DoesNotContain("before it changed the cluster", refused.Output);
         Assert.Matches($"(?s){Queue}.*oncall|oncall.*{Queue}", (await Crew.InTheJobAsync("Deploy")).Output);
         foreach (var name in (string[])["ada", "bob", "oncall"]) Assert.Equal(name != "bob", await Crew.CanLogInAsync(name));

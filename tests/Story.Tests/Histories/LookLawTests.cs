@@ -5,9 +5,9 @@ using static Quorum.Testing.PromiseBrokenException;
 namespace Quorum.Stories.Histories;
 
 /// <summary>
-/// The law: what only looks, expects what was deployed. From a commit that is not deployed, it prints what it prints
-/// from the deployed one, but says how far main is ahead. Its advice deploys nothing new.
-/// Like every run, it begins with a warning for each consent in its own checkout's files.
+/// Property: read-only commands check the cluster against what was deployed. From an undeployed commit, they print the same as from the
+/// deployed commit, and also report how far main is ahead. Their advice deploys nothing new. Like every command, they first warn about each
+/// confirmation that is set in the checkout's files.
 /// </summary>
 public sealed partial class LookLawTests
 {
@@ -15,7 +15,10 @@ public sealed partial class LookLawTests
 
     private static readonly string[] Looks = ["Smoke", Nightly, "Status", "RestoreDrill"];
 
-    /// <summary><c>WriteProbe</c> says how to look, and not what to expect. Both ways are among the looks.</summary>
+    /// <summary>
+    /// Excludes <c>WriteProbe</c>, which changes how the smoke test runs rather than what it expects. The tested commands cover both of its
+    /// values.
+    /// </summary>
     private static IEnumerable<History> Histories => Team.Histories.Where(history => !history.Name.Contains("WriteProbe"));
 
     internal enum Trouble
@@ -93,7 +96,7 @@ public sealed partial class LookLawTests
         var smoke = await lab.OnClusterAsync(cluster => cluster.Context.LockedAsync(() => lab.RunAsync(Nightly), lab.Cancellation));
 
         Assert.False(smoke.Succeeded);
-        Assert.Contains("Nothing was judged, because", smoke.Output, StringComparison.Ordinal);
+        Assert.Contains("The smoke test has no result, because", smoke.Output, StringComparison.Ordinal);
         Assert.Equal("Status", PrintedAdvice.First(smoke.Output)!.Commands[0]);
     }
 
@@ -124,7 +127,9 @@ public sealed partial class LookLawTests
         bool SwitchesFirst(Match advice) => advice.Groups["commit"].Value == Checkout.Short(deployed);
     }
 
-    /// <summary>Both checkouts look at the same state, at the same time.</summary>
+    /// <summary>
+    /// Runs the read-only commands from a commit. Restores the saved state first, so that each commit sees the same cluster and time.
+    /// </summary>
     private static async Task<List<LabRun>> LookAsync(Lab lab, SavedState state, string commit)
     {
         await lab.RestoreAsync(state);
@@ -150,7 +155,7 @@ public sealed partial class LookLawTests
         _ => Task.CompletedTask,
     };
 
-    /// <summary>Returns what a look has printed, without the commits and without what changes from moment to moment.</summary>
+    /// <summary>Returns the output of a read-only command, without commit ids and values that change over time.</summary>
     private static IEnumerable<string> Verdict(LabRun look) =>
         from line in look.Output.Split('\n')
         where !line.Contains("deployed: ", StringComparison.Ordinal) && !Progress.IsMatch(line)
@@ -159,11 +164,11 @@ public sealed partial class LookLawTests
     [GeneratedRegex(@"(git switch --detach (?<commit>\w+) && )?\./build\.sh (Deploy|ProvisionInfra|RollService|SmokeTestCluster)\b")]
     private static partial Regex Deploying { get; }
 
-    /// <summary>Whether a wait prints such a line depends on the length of its pauses.</summary>
-    [GeneratedRegex(@"looking again|^[\d:]+ waiting for .* of at most ")]
+    /// <summary>Matches progress lines, which may or may not be printed depending on the polling intervals.</summary>
+    [GeneratedRegex(@"checking again|^[\d:]+ waiting for .* of at most ")]
     private static partial Regex Progress { get; }
 
-    /// <summary>Times, ids and the widths of columns. A version stays.</summary>
+    /// <summary>Matches times, ids and column padding, but not version numbers.</summary>
     [GeneratedRegex(@"git switch --detach \w+ && |\d\d:\d\d(:\d\d)?|[\d.]+ ?(ms|s|m|h|%)(?!\w)|[0-9a-f]{8,}|[\s─-]")]
     private static partial Regex Passing { get; }
 }

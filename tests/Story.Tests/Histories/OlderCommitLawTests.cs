@@ -3,14 +3,16 @@ using static Quorum.Testing.PromiseBrokenException;
 namespace Quorum.Stories.Histories;
 
 /// <summary>
-/// The law: an older commit that a person chose takes nothing away unasked. It is stopped only where it would, the advice
-/// of the refusal gets it through, and it says that it goes back.
+/// Property: when a person deploys an older commit, nothing is removed without confirmation. The deployment is refused only if it would
+/// remove something, and succeeds after the printed advice is followed. The output says that the commit is older.
 /// </summary>
 public sealed class OlderCommitLawTests
 {
     private const string Law = "older commits", Confirm = $"--confirm {Lab.ClusterName}";
 
-    /// <summary>The retentions of <c>cluster/</c> that the common edits do not raise, and a key.</summary>
+    /// <summary>
+    /// Additional histories that add an API key, or raise a retention in <c>cluster/</c> that the common edits do not cover.
+    /// </summary>
     private static readonly History[] Raised =
     [
         Raise("slm/shop", "7d", "365d", """
@@ -63,7 +65,9 @@ public sealed class OlderCommitLawTests
         void DropTheRecord() => Team.ForgetWhatIsDeployed(lab);
     }
 
-    /// <summary>The oldest commit takes nothing away, so it passes. That must not make the next one look new.</summary>
+    /// <summary>
+    /// The oldest of three commits removes nothing, so it is deployed. Afterwards, the middle commit must still count as outdated.
+    /// </summary>
     [Fact]
     [Trait(Tier.Name, Tier.Ci)]
     public async Task Deploy_OfAnOlderCommitAfterAStillOlderOne_AsksFirst()
@@ -132,14 +136,17 @@ public sealed class OlderCommitLawTests
             origin is Origin.Job or Origin.ShallowJob ? lab.RunInJobAsync(command, $$"""{"commit":"{{older}}"}""") : lab.RunAsync(command);
     }
 
-    /// <summary>No commit may downgrade, or shrink a volume. Whatever a new one may do, an older one may too.</summary>
+    /// <summary>
+    /// Asserts that the same files are also refused in a new commit. Some changes, such as a downgrade or a smaller volume, are refused
+    /// regardless of the commit's age.
+    /// </summary>
     private static async Task RequireRefusedAsANewCommitAsync(Lab lab)
     {
         lab.Commit("The same files again");
         Require(!(await lab.RunInJobAsync("Deploy")).Succeeded, "there is no way back to it");
     }
 
-    /// <summary>A clone without history can tell two commits apart only by their times.</summary>
+    /// <summary>Commits after a delay, because a shallow clone can order two commits only by their timestamps.</summary>
     private static async Task<string> CommitLaterAsync(Lab lab, Edit? edit)
     {
         await lab.Clock.Delay(TimeSpan.FromSeconds(2), lab.Cancellation);

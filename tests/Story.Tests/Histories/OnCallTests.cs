@@ -8,7 +8,7 @@ using Quorum.Testing.Machine;
 
 namespace Quorum.Stories.Histories;
 
-/// <summary>The pipeline does not undo what the on-call did.</summary>
+/// <summary>The pipeline does not undo an on-call engineer's changes.</summary>
 public sealed class OnCallTests : Story
 {
     private const string Confirm = $"--confirm {Lab.ClusterName}";
@@ -64,7 +64,7 @@ public sealed class OnCallTests : Story
         var smoke = await Lab.RunAsync("Smoke");
 
         Assert.Contains("no branch has that commit", smoke.Output);
-        Assert.Contains("after a look at ./build.sh Deploy --dry-run, ./build.sh Deploy puts it back", smoke.Output);
+        Assert.Contains("to restore it, run after checking ./build.sh Deploy --dry-run, ./build.sh Deploy", smoke.Output);
         await Lab.MustAsync("Deploy");
         await Lab.GetAsync("/_ingest/pipeline/tidy");
     }
@@ -78,7 +78,7 @@ public sealed class OnCallTests : Story
         await Lab.SendAsync("PUT", "/_cluster/settings", """{"persistent":{"cluster.routing.allocation.enable":"primaries"}}""");
 
         var smoke = await Lab.RunInJobAsync("Smoke --write-probe false");
-        Assert.Contains($"deployed: {deployed[..8]}; the stack has {Crew.Head[..8]}", smoke.Output);
+        Assert.Contains($"deployed: {deployed[..8]}; the stack is at commit {Crew.Head[..8]}", smoke.Output);
         var advice = PrintedAdvice.First(smoke.Output)!;
         advice.Edit(Lab);
         Assert.Matches("RollService +Unchanged .* s  every slot", (await Lab.RunAsync(advice.Commands[0])).Output);
@@ -97,11 +97,11 @@ public sealed class OnCallTests : Story
         await Crew.PushAsync(() => Crew.AddUser("ada"));
 
         foreach (var command in (string[])["Status", "Plan", "Smoke --write-probe false", "Deploy"])
-            Assert.Contains($"rolled back from {bad[..8]}", (await Lab.MustAsync(command)).Output.ReplaceLineEndings(" "));
+            Assert.Contains($"rolled back from commit {bad[..8]}", (await Lab.MustAsync(command)).Output.ReplaceLineEndings(" "));
         Assert.Contains("ada", await Lab.SendAsync("GET", "/_security/user"));
 
         await Lab.PassAsync(TimeSpan.FromDays(300));
-        Assert.Contains("the nodes' certificates now last until", (await Lab.MustAsync("Deploy")).Output);
+        Assert.Contains("the nodes' certificates are now valid until", (await Lab.MustAsync("Deploy")).Output);
         Assert.Equal(good, await DigestAsync());
 
         Edits.SetOption(Lab, "allow", "rolled-back");
@@ -134,14 +134,14 @@ public sealed class OnCallTests : Story
 
         Assert.Matches(@"restart (es-\w1(, )?){3}: to finish the rollback", plan.Output);
         Assert.Contains("the nodes were rolled back", deployment.Output);
-        Assert.DoesNotMatch("drop(s|ped) the unfinished", deployment.Output);
+        Assert.DoesNotMatch("(abandons|dropped) the unfinished", deployment.Output);
         Assert.Equal(good, await DigestAsync());
     }
 
-    /// <param name="interruptAt">Ctrl+C ends the rollback at these words. Null lets it finish.</param>
+    /// <param name="interruptAt">The output at which Ctrl+C interrupts the rollback, or null to let the rollback finish.</param>
     [Theory]
     [InlineData(null)]
-    [InlineData("back, recovered")]
+    [InlineData("rejoined and recovered")]
     public async Task Renewal_AfterARollback_ReachesEveryNode(string? interruptAt)
     {
         var good = await DigestAsync();
@@ -173,7 +173,7 @@ public sealed class OnCallTests : Story
         var refused = await Crew.InTheJobAsync("Deploy", old);
 
         Assert.False(refused.Succeeded);
-        Assert.Contains("give the login back to user bob", refused.Output);
+        Assert.Contains("re-enable user bob", refused.Output);
         await Crew.PushAsync(() => Crew.AddUser("bob"));
         Assert.True((await Crew.InTheJobAsync("Deploy")).Succeeded);
     }
@@ -186,7 +186,7 @@ public sealed class OnCallTests : Story
         Assert.Contains("would be refused", (await Lab.RunAsync("Plan --elasticsearch-version 8.16.6")).Output);
         Assert.Contains("downgrade", (await Lab.RunAsync("Deploy --elasticsearch-version 8.16.6")).Output);
         var upgrade = await Lab.RunAsync("Deploy --elasticsearch-version 8.17.3");
-        Assert.Contains("would change them without a snapshot", upgrade.Output);
+        Assert.Contains("would upgrade that data, and no snapshot can be taken first", upgrade.Output);
 
         await Lab.MustAsync(PrintedAdvice.First(upgrade.Output)!.Commands[0]);
         await Lab.MustAsync("Deploy --elasticsearch-version 8.17.3");
@@ -204,7 +204,7 @@ public sealed class OnCallTests : Story
         await Lab.StopAsync("es-a1", "es-b1", "es-c1");
 
         var refused = await Lab.RunAsync("Deploy");
-        Assert.Matches("(?s)60 → 30 days.*cluster/ cannot be compared now.*--allow stack-removals", refused.Output);
+        Assert.Matches("(?s)60 → 30 days.*cluster/ cannot be compared with the cluster now.*--allow stack-removals", refused.Output);
 
         var confirmed = await Lab.RunAsync($"Deploy {Confirm}");
         Assert.Matches("(?s)cluster/ was not applied.*365d → 7d", confirmed.Output);
@@ -218,8 +218,8 @@ public sealed class OnCallTests : Story
         Assert.Contains("nothing in this run needed --allow es-a1-dta", (await Lab.MustAsync("Deploy --allow es-a1-dta")).Output);
         Lab.Copy.Configure(("Confirm", Lab.ClusterName), ("DeleteData", "snapshot-bucket"));
 
-        Assert.Matches("warning: .*parameters.json, line 1 gives --confirm to every run", (await Lab.MustAsync("Plan")).Output);
-        Assert.Matches("(?s)gives --confirm to every run.*gives --delete-data to every run", (await Lab.MustAsync("Destroy")).Output);
+        Assert.Matches("warning: .*parameters.json, line 1 sets --confirm for every run", (await Lab.MustAsync("Plan")).Output);
+        Assert.Matches("(?s)sets --confirm for every run.*sets --delete-data for every run", (await Lab.MustAsync("Destroy")).Output);
     }
 
     [Fact]
@@ -228,7 +228,7 @@ public sealed class OnCallTests : Story
         Crew.Rewrite(text => text.Replace(QuorumRelease.Own, "99.0.0").Replace("{\"stack\"", "{\"later\":[1],\"stack\""));
 
         foreach (var command in (string[])["Plan", "Deploy --dry-run", "Deploy", "Restart", $"Destroy {Confirm}"])
-            Assert.Contains("Quorum 99.0.0 has deployed", (await Lab.RunAsync(command)).Output);
+            Assert.Contains("was deployed with Quorum 99.0.0", (await Lab.RunAsync(command)).Output);
 
         await Lab.MustAsync("Status");
         await Lab.MustAsync("Deploy --allow older-release");
@@ -238,7 +238,7 @@ public sealed class OnCallTests : Story
     [Fact]
     public async Task Deploy_AfterAFormerReleaseHasDeployed_NamesWhatThatTookBack()
     {
-        // A former release's program lacks an alarm and the output, and that release notes its commit in its own way.
+        // Simulate an earlier release: its stack lacks an alarm and the release output, and it records the commit in an older format.
         var alarm = Lab.World.Get<ResourceStore>().Graph.Resources.First(resource => resource.Name.StartsWith("alarm-es-a1"));
         var saved = (await AppliedGraph.ReadAsync(Lab.Settings, default))!;
         var graph = JsonNode.Parse(saved.Json)!;
@@ -272,7 +272,7 @@ public sealed class OnCallTests : Story
             Assert.Matches("Deploy would shorten a retention of [^,]* 365d → 7d, restart", (await Lab.MustAsync(command)).Output);
     }
 
-    /// <summary>The runner dies when it has noted which deployment it takes back.</summary>
+    /// <summary>Kills a rollback right after it has recorded which deployment it rolls back.</summary>
     private async Task KillARollbackAsync()
     {
         await Crew.PushAsync(() => Lab.ConfigureRecovery("70mb"));

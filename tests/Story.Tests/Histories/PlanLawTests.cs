@@ -3,7 +3,7 @@ using Quorum.Models.Kernel;
 
 namespace Quorum.Stories.Histories;
 
-/// <summary>Plays <see cref="PlanTrial"/>. The seed chooses the sample.</summary>
+/// <summary>Runs <see cref="PlanTrial"/>. The random seed selects the sampled histories.</summary>
 public sealed class PlanLawTests
 {
     private const int HistoriesInASample = 8, FailuresShown = 3;

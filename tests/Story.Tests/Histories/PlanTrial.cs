@@ -10,21 +10,21 @@ using Quorum.Testing.Machine;
 namespace Quorum.Stories.Histories;
 
 /// <summary>
-/// The law for one history: the plan is the deployment. It plans the second commit in both ways, deploys it as a
-/// workflow does, and holds what the plans printed against what happened to the cluster.
+/// Checks that the plan matches the deployment for one history. Plans the second commit with and without <c>--since</c>, deploys it as a
+/// workflow does, and compares both plans with what happened to the cluster.
 /// </summary>
 internal sealed partial class PlanTrial(Lab lab, History history)
 {
     private const string EarlierPlan = "artifacts/earlier.json", Nothing = "would change nothing";
     private const string Administrator = "an administrator";
 
-    /// <summary>Two commits cannot show that this parameter is missing in the account.</summary>
+    /// <summary>An SSM parameter that is missing from the account. A plan that only compares two commits cannot detect this.</summary>
     private const string OnlyTheAccountShows = $"/quorum/{Lab.ClusterName}/https";
 
-    /// <summary>Spoils the first commit's <c>plan.json</c>.</summary>
+    /// <summary>Plants a bug in the first commit's <c>plan.json</c>.</summary>
     public Action<JsonObject>? BugInTheFile { get; init; }
 
-    /// <summary>Spoils what a plan of the second commit has printed, or how it has ended.</summary>
+    /// <summary>Plants a bug in the output or result of the second commit's plans.</summary>
     public Func<LabRun, LabRun>? BugInThePlan { get; init; }
 
     /// <summary>Returns how the plans were wrong, or null when Deploy refuses the first commit.</summary>
@@ -82,7 +82,10 @@ internal sealed partial class PlanTrial(Lab lab, History history)
             yield return $"is wrong about an administrator: Deploy needed {(deployment.NeededAdministrator ? "one" : "none")}";
     }
 
-    /// <summary>Plan --since has no credentials to check, so it finds another account or region in the stack's owner.</summary>
+    /// <summary>
+    /// Returns whether the plan reports the deployment's reason. Plan --since has no credentials to check, so it reports a changed account
+    /// or region as a stack that belongs to another cluster.
+    /// </summary>
     private static bool HasTheReason(string plan, string refusal) => PrintedRefusal.Agree(plan, refusal)
         || (Regex.IsMatch(refusal, "Deploy(Account|Region) is") && plan.Contains("correct ClusterName, DeployAccount and DeployRegion"));
 
@@ -100,7 +103,9 @@ internal sealed partial class PlanTrial(Lab lab, History history)
         return BugInThePlan?.Invoke(run) ?? run;
     }
 
-    /// <summary>A comparison takes its earlier plan as deployed, and that includes the instances.</summary>
+    /// <summary>
+    /// Deploys and also replaces outdated instances, because Plan --since assumes that the earlier plan was completely applied.
+    /// </summary>
     private async Task<bool> TryDeployWholeAsync()
     {
         var run = await RunAsync("Deploy");
@@ -111,10 +116,10 @@ internal sealed partial class PlanTrial(Lab lab, History history)
         return true;
     }
 
-    /// <summary>Deploys as the deploy role. If that is sent to an administrator, the administrator deploys.</summary>
+    /// <summary>Deploys as the deploy role, then retries as an administrator if the deploy role lacks permissions.</summary>
     private async Task<Deployment> DeployAsync(AWSCredentials role, IReadOnlyDictionary<string, string> before)
     {
-        // The lab leaves this first target out of a run that has a role.
+        // Run LocalUp separately, because the lab skips it in a run that assumes a role.
         if (await RunAsync("LocalUp") is { Succeeded: false } refused) return new(refused.Output, [], [], NeededAdministrator: false);
 
         var outputs = await OutputsAsync();
@@ -156,13 +161,13 @@ internal sealed partial class PlanTrial(Lab lab, History history)
     [GeneratedRegex(@"(?<=^  restart ).*?(?=:|\r?$)", RegexOptions.Multiline)]
     private static partial Regex Restarts { get; }
 
-    /// <summary>Every deployment notes its work and its commit, and its smoke test writes to an index of its own.</summary>
+    /// <summary>Matches the writes that every deployment makes: its progress and commit records, and its test indices.</summary>
     [GeneratedRegex("/roll/|/quorum-smoke|/quorum-probe")]
     private static partial Regex Routine { get; }
 
-    /// <param name="Refusal">What it printed when it failed; null when it succeeded.</param>
-    /// <param name="Changes">Its calls that changed something.</param>
-    /// <param name="Restarted">The slots that had a task before, and have another now.</param>
+    /// <param name="Refusal">The output of a failed deployment, or null if the deployment succeeded.</param>
+    /// <param name="Changes">The deployment's calls that changed something.</param>
+    /// <param name="Restarted">The slots whose task was replaced.</param>
     private sealed record Deployment(string? Refusal, string[] Changes, string[] Restarted, bool NeededAdministrator)
     {
         public string[] Versions { get; init; } = [];

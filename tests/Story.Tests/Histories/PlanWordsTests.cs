@@ -9,7 +9,7 @@ using Quorum.Provisioning.Plan;
 
 namespace Quorum.Stories.Histories;
 
-/// <summary>What a reviewer reads in a plan, and the cases that the embedded AWS cannot deploy.</summary>
+/// <summary>Tests the text that a reviewer sees in a plan, and plans for changes that the embedded AWS cannot deploy.</summary>
 public sealed class PlanWordsTests
 {
     private const string Earlier = "artifacts/earlier.json", Compare = $"Plan --since {Earlier}";
@@ -33,7 +33,7 @@ public sealed class PlanWordsTests
     }
 
     [Theory]
-    [InlineData("NodeGroups.Heap", "for a new heap")]
+    [InlineData("NodeGroups.Heap", "for a new heap size")]
     [InlineData("NodeGroups.Attributes", "for new attributes")]
     public async Task Plan_OfANewTaskDefinition_SaysWhichSlotsRestartAndWhy(string edit, string why)
     {
@@ -59,15 +59,16 @@ public sealed class PlanWordsTests
 
         var plan = await lab.MustAsync("Plan");
 
-        Assert.Contains($"{Lab.ClusterName} at {older[..8]}: Deploy would go back, ", plan.Output);
-        Assert.Matches($"warning: This deployment goes back from {newer[..8]}.* to the older commit {older[..8]}", plan.Output);
+        Assert.Contains($"{Lab.ClusterName} at {older[..8]}: Deploy would revert commits, ", plan.Output);
+        Assert.Matches(
+            $"warning: This deployment goes back from the deployed commit {newer[..8]}.* to the older commit {older[..8]}", plan.Output);
     }
 
     [Theory]
     [InlineData("ElasticsearchVersion", "8.17.3", "PinBaseImage")]
     [InlineData("DeployRegion", "eu-west-1", "belongs to the cluster")]
     [InlineData("InfraOptions", "stateBackend=s3://other", "has its state in the")]
-    [InlineData("VpcCidr", "10.99.0.0/16", "as allow= in InfraOptions")]
+    [InlineData("VpcCidr", "10.99.0.0/16", "add \"allow\": [\"NAME\"] to InfraOptions")]
     public async Task Plan_OfAProfileForAnAccount_FailsWhereDeployIsRefused(string parameter, string value, string why)
     {
         await using var lab = await OnAnAccountAsync();
@@ -90,7 +91,7 @@ public sealed class PlanWordsTests
 
         var plan = await lab.MustAsync(Compare);
 
-        Assert.Contains("warning: As before this change, Deploy is refused", plan.Output);
+        Assert.Contains("warning: Deploy would be refused, for a reason that existed before this change", plan.Output);
     }
 
     [Fact]
@@ -105,7 +106,7 @@ public sealed class PlanWordsTests
         var smaller = await lab.RunAsync($"{Compare} --volume-size 50");
 
         Assert.Contains("Deploy would restart 6 slots", compared.Output);
-        Assert.Contains("An older release made that plan", compared.Output);
+        Assert.Contains("An older Quorum release created that plan", compared.Output);
         Assert.False(smaller.Succeeded);
         Assert.Contains("A volume cannot shrink", smaller.Output);
     }
@@ -113,7 +114,7 @@ public sealed class PlanWordsTests
     private static Task<Lab> OnAnAccountAsync() => Lab.OpenAsync(Shape.Empty.With(
         ("Cloud", "aws"), ("DeployAccount", "111111111111"), ("InfraOptions", "stateBackend=s3://state")));
 
-    /// <summary>Writes the file without the command, which would first look for an account.</summary>
+    /// <summary>Writes the plan file directly, because the Plan command would first try to reach an AWS account.</summary>
     private static async Task KeepThePlanAsync(Lab lab)
     {
         using var context = new StageContext(lab.Settings, lab.Clock);

@@ -7,7 +7,7 @@ using Quorum.Stories.Kibana;
 
 namespace Quorum.Stories.Histories;
 
-/// <summary>What a checkout that lacks the deployed commit may do, and what it is told.</summary>
+/// <summary>Tests which changes are allowed from a checkout that lacks the deployed commit, and which messages are printed.</summary>
 public sealed class RemovalGuardTests : Story
 {
     private const string Users = "cluster/users.json";
@@ -29,13 +29,13 @@ public sealed class RemovalGuardTests : Story
         Assert.Equal(["remove Kibana's address"], await LostAsync(("InfraOptions", "loadBalancer=true")));
         Assert.Equal(["remove the load balancer"], await LostAsync(Option("loadBalancer=false")));
         Assert.Equal(
-            ["shorten the retention of the logs: 30 → 7 days", "shorten the retention of deleted files of snapshots: 30 → 29 days"],
+            ["shorten the retention of the logs: 30 → 7 days", "shorten the retention of deleted snapshot files: 30 → 29 days"],
             await LostAsync(Option("loadBalancer=true;logRetentionDays=7;snapshotVersionDays=29")));
 
         // A cluster that has never formed has no definitions to lose.
         Assert.Empty(await DefinitionsLostAsync());
 
-        // Only the cluster's own name is consent.
+        // Only the cluster's own name counts as a confirmation.
         Assert.NotEmpty(await RefusedAsync(context => new RemovalGuard(context, "another").RequireAsync(Lab.Cancellation)));
         Assert.Empty(await RefusedAsync(context => GuardTheStackAsync(context, Lab.ClusterName)));
 
@@ -68,20 +68,21 @@ public sealed class RemovalGuardTests : Story
         Lab.SwitchTo(older);
         Lab.Copy.Write(Users, """{"ada":{"read":["b"],"api_key":true},"bob":{"read":["b"]},"cyd":{"read":["a"]}}""");
         Assert.Equal(
-            ["change the rights of user ada, user bob", "end the API key of user cyd", "disable user dee"], await DefinitionsLostAsync());
+            ["change the permissions of user ada, user bob", "invalidate the API key of user cyd", "disable user dee"],
+            await DefinitionsLostAsync());
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Lab.OnClusterAsync(
             (context, cluster) => new Removals(context).OfDefinitionsAsync(cluster, new(canceled: true))));
 
         await Lab.StopAsync("es-a1", "es-b1", "es-c1");
-        Assert.Equal(["perhaps remove definitions, which cannot be read"], await DefinitionsLostAsync());
+        Assert.Equal(["possibly remove definitions (the cluster cannot be read now)"], await DefinitionsLostAsync());
     }
 
     [Fact]
     [FromNothing]
     public async Task Checkout_BesideTheDeployedCommit_IsToldThatItGoesBackOnlyIfItDoes()
     {
-        // A preview goes on while the embedded AWS is down.
+        // A preview also works while the embedded AWS is down.
         Assert.Null(await WayBackAsync(isPreview: true));
 
         await Lab.MustAsync("LocalUp");
@@ -95,10 +96,11 @@ public sealed class RemovalGuardTests : Story
         // Without a stack there is nothing to lose.
         Assert.Empty(await InfraLostAsync());
 
-        // A workflow on the main branch is the team's decision, and so is the preview of a pull request into it.
+        // The main branch represents the team's decision, so neither its workflow nor the preview of a pull request gets the warning.
         Lab.Commit("Go another way");
-        Assert.Contains("does not contain it", await WayBackAsync(isPreview: true), StringComparison.Ordinal);
-        Assert.Contains("does not contain it", await WayBackAsync(job: ("GITHUB_BASE_REF", "main")), StringComparison.Ordinal);
+        const string diverged = "whose history does not include the deployed commit";
+        Assert.Contains(diverged, await WayBackAsync(isPreview: true), StringComparison.Ordinal);
+        Assert.Contains(diverged, await WayBackAsync(job: ("GITHUB_BASE_REF", "main")), StringComparison.Ordinal);
         Assert.Null(await WayBackAsync(isPreview: true, job: ("GITHUB_BASE_REF", "main")));
         Assert.Null(await WayBackAsync(job: ("GITHUB_REF", "refs/heads/main")));
 
@@ -115,7 +117,7 @@ public sealed class RemovalGuardTests : Story
         Assert.Equal(deployed, (await context.Deployed.ReadAsync(Lab.Cancellation)).Stack?.Commit?.Id);
     }
 
-    /// <summary>The cancel ends the call to AWS, which the SDK would otherwise repeat in real time.</summary>
+    /// <summary>The cancelled token aborts the call to AWS, which the SDK would otherwise retry in real time.</summary>
     [Fact]
     [FromNothing]
     public async Task Deployment_WhileTheEmbeddedAwsIsDown_StillAsksForTheDeployedCommit()
@@ -155,14 +157,14 @@ public sealed class RemovalGuardTests : Story
         await new RemovalGuard(context, null).RequireForDefinitionsAsync(cluster, Lab.Cancellation);
     });
 
-    /// <returns>The losses that the refusal lists, and none without a refusal.</returns>
+    /// <returns>The removals that the refusal lists, or an empty array if the check passes.</returns>
     private async Task<string[]> RefusedAsync(Func<StageContext, Task> check)
     {
         using var context = new StageContext(Lab.Settings, Lab.Clock);
         var refusal = await Record.ExceptionAsync(() => check(context));
         if (refusal is null) return [];
 
-        Assert.Contains("a deployment would:\n  ", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("A deployment from this checkout would:\n  ", refusal.Message, StringComparison.Ordinal);
         return refusal.Message.Split("\n  ")[1..];
     }
 }

@@ -5,7 +5,7 @@ using Quorum.Roll.Points;
 
 namespace Quorum.Stories.Histories;
 
-/// <summary>What a rollback takes back, and for how long it stays in effect.</summary>
+/// <summary>Tests what a rollback reverts, and how long it stays in effect.</summary>
 public sealed class RollbackTests : Story
 {
     private const string Recovery = "indices.recovery.max_bytes_per_sec", Queue = "thread_pool.write.queue_size";
@@ -50,7 +50,7 @@ public sealed class RollbackTests : Story
         await StoreAsync("a-new-value");
         Assert.False((await Crew.InTheJobAsync("Deploy")).Succeeded);
         Assert.True(await HasTheSecretAsync());
-        Assert.Matches($"warning: .*brings back.*{Recovery}", (await Lab.MustAsync("Deploy --allow rolled-back")).Output);
+        Assert.Matches($"warning: .*reapplies.*{Recovery}", (await Lab.MustAsync("Deploy --allow rolled-back")).Output);
     }
 
     [Fact]
@@ -89,7 +89,7 @@ public sealed class RollbackTests : Story
 
         var output = await DeployAsync(() => Lab.Unconfigure(Recovery));
 
-        Assert.Matches($"warning: .*brings back.*{Queue}", output);
+        Assert.Matches($"warning: .*reapplies.*{Queue}", output);
         Assert.DoesNotContain("rolled back from", (await Lab.MustAsync("Status")).Output);
     }
 
@@ -205,7 +205,7 @@ public sealed class RollbackTests : Story
         Assert.Equal(good, await DigestAsync());
     }
 
-    /// <summary>The other hashes stand for a newer Quorum, which builds another image from the same files.</summary>
+    /// <summary>The altered content hashes simulate a newer Quorum release, which builds a different image from the same files.</summary>
     [Theory]
     [InlineData(true)]
     [InlineData(false)]

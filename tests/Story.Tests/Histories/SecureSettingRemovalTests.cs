@@ -2,7 +2,7 @@ using Quorum.LocalCloud.Ssm;
 
 namespace Quorum.Stories.Histories;
 
-/// <summary>A node can always start again, whenever one of its secure settings is removed.</summary>
+/// <summary>Removing a secure setting never prevents a node from restarting.</summary>
 public sealed class SecureSettingRemovalTests : Story
 {
     private const string Setting = "xpack.notification.slack.account.ops.secure_url";
@@ -23,7 +23,7 @@ public sealed class SecureSettingRemovalTests : Story
 
     private ParameterStore Parameters => Lab.World.Get<ParameterStore>();
 
-    /// <param name="isDeleted">The parameter is gone at once, as release 1.3.0 leaves it.</param>
+    /// <param name="isDeleted">Whether the SSM parameter is deleted immediately, as release 1.3.0 did.</param>
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -112,7 +112,7 @@ public sealed class SecureSettingRemovalTests : Story
 
         var rollback = await Lab.MustAsync("Rollback");
 
-        Assert.Contains($"{Setting} was removed, and does not come back", rollback.Output);
+        Assert.Contains($"{Setting} was removed, and the rollback does not restore it", rollback.Output);
         Assert.All(Lab.Slots(await Lab.StatusAsync()), slot => Assert.Equal(good, slot.Digest));
     }
 

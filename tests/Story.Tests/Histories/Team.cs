@@ -4,7 +4,7 @@ using Quorum.Models.Kernel;
 
 namespace Quorum.Stories.Histories;
 
-/// <summary>What the laws about a checkout that differs from the cluster have in common.</summary>
+/// <summary>Shared helpers for the property tests in which the checkout differs from the deployed cluster.</summary>
 internal static class Team
 {
     private const int FailuresShown = 2;
@@ -20,7 +20,7 @@ internal static class Team
         await lab.MustAsync("Snapshot");
     });
 
-    /// <summary>A checkout with another name, region or account means another cluster.</summary>
+    /// <summary>Excludes changes of the name, region or account, because they select a different cluster.</summary>
     public static IEnumerable<History> Histories =>
         History.All.Where(history => !((string[])["ClusterName", "DeployRegion", "DeployAccount"]).Any(history.Name.Contains));
 
@@ -33,16 +33,16 @@ internal static class Team
         return lab.Commit($"{edit}.");
     }
 
-    /// <summary>A planted bug: the guards find no record.</summary>
+    /// <summary>Plants a bug by deleting the deployment records that the guards read.</summary>
     public static void ForgetWhatIsDeployed(Lab lab) => lab.World.Do(() =>
     {
         foreach (var record in (string[])[RecordName.Deployed, RecordName.DeployedCommit])
             lab.World.Get<ParameterStore>().Delete(lab.Settings.ParameterPath + record);
     });
 
-    /// <summary>Plays each history in a lab of its own, in a circumstance that the seed chooses.</summary>
+    /// <summary>Runs each history in its own lab, with a test variant that the random seed selects.</summary>
     /// <param name="play">Returns false for a history that cannot happen, because Deploy refuses one of its commits.</param>
-    /// <param name="most">So many histories are played, of those that can happen.</param>
+    /// <param name="most">The maximum number of histories to run, not counting those that cannot happen.</param>
     public static async Task PlayAsync<T>(string law, IEnumerable<History> histories, int most, Func<Lab, History, T, Task<bool>> play)
         where T : struct, Enum
     {

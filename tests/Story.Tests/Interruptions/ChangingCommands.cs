@@ -3,12 +3,12 @@ using Quorum.Running;
 
 namespace Quorum.Stories.Interruptions;
 
-/// <summary>Finds the commands that change a cluster or its stack, so that a new one needs a situation.</summary>
+/// <summary>Finds the commands that change a cluster or its stack, to ensure that each of them has an interruption test.</summary>
 internal static class ChangingCommands
 {
     private static readonly string[] OfDeploy = ["PushToEcr", "ProvisionInfra", "RollService", "SmokeTestCluster"];
 
-    /// <summary>A command's effect can depend on its options, so each is asked without any and with all.</summary>
+    /// <summary>A command's effect can depend on its options, so each command is checked with no options and with all options.</summary>
     public static IEnumerable<string> Names => typeof(Command).Assembly.GetTypes()
         .Where(type => type.IsSubclassOf(typeof(Command)) && !type.IsAbstract && !type.IsNested)
         .SelectMany(type => new[] { Make(type, withOptions: false), Make(type, withOptions: true) })
@@ -31,7 +31,7 @@ internal static class ChangingCommands
         {
             if (option.ParameterType == typeof(bool)) return withOptions;
 
-            // Only Curl reads the text, and it changes nothing without a method that writes.
+            // The value matters only to Curl, which changes the cluster only with a write method such as PUT.
             return withOptions && option.ParameterType == typeof(string) ? "PUT" : null;
         }
     }

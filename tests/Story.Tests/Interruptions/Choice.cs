@@ -3,14 +3,14 @@ using Quorum.Models.Kernel;
 namespace Quorum.Stories.Interruptions;
 
 /// <summary>
-/// Which points are played: <c>all</c>, <c>share</c>, <c>sample</c>, or names joined by +. A name is a situation's. It may end
-/// with a kind of point or with one point: <c>rollback:after</c>, <c>rollback:7-after</c>.
+/// Selects the interruption points to test: <c>all</c>, <c>share</c>, <c>sample</c>, or situation names joined by +. A name may be followed
+/// by a kind of point or by a single point: <c>rollback:after</c>, <c>rollback:7-after</c>.
 /// </summary>
 internal sealed class Choice(string text)
 {
     public const string All = "all", Share = "share", Sample = "sample";
 
-    /// <summary>A share has every situation, and one of every so many of its points.</summary>
+    /// <summary>The selection <c>share</c> tests every situation, but only one in this many of its interruption points.</summary>
     private const int PointTurns = 60;
 
     private readonly string[][] _names = [.. text.Split('+').Select(name => name.Split(':', 2))];
@@ -33,7 +33,7 @@ internal sealed class Choice(string text)
         return points.FindAll(point => names.Exists(name => name[1] == point.Name || name[1] == point.Kind));
     }
 
-    /// <summary>At the lock, a command has not begun or is done.</summary>
+    /// <summary>Excludes writes to the lock, because at those points the command has not started its work or has finished it.</summary>
     private static bool IsInTheWork(Point point) => !point.Write.IsOfTheLock;
 
     private static List<Point> Sampled(List<Point> points, Situation situation, int count)

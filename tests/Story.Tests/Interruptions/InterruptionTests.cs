@@ -2,7 +2,7 @@ using Quorum.Models.Kernel;
 
 namespace Quorum.Stories.Interruptions;
 
-/// <summary>Wherever a runner dies, somebody who follows Status ends with the cluster of a run that was not interrupted.</summary>
+/// <summary>No matter when a runner dies, following the advice of Status leads to the same cluster as an uninterrupted run.</summary>
 public sealed class InterruptionTests
 {
     private const int SampledSituations = 3;
@@ -10,7 +10,7 @@ public sealed class InterruptionTests
     private static readonly Choice Chosen =
         new(Environment.GetEnvironmentVariable("QUORUM_INTERRUPTIONS") is { Length: > 0 } text ? text : Choice.All);
 
-    public InterruptionTests() => Assert.SkipWhen(OperatingSystem.IsWindows(), "the law changes volumes as a POSIX machine has them");
+    public InterruptionTests() => Assert.SkipWhen(OperatingSystem.IsWindows(), "changing the volumes requires a POSIX system");
 
     public static IEnumerable<TheoryDataRow<string>> ChosenSituations => Chosen.Names.Select(name =>
         new TheoryDataRow<string>(name).WithTrait("Weight", $"{Array.Find(Situations.All, each => each.Name == name)?.Weight}"));

@@ -1,6 +1,6 @@
 namespace Quorum.Stories.Interruptions;
 
-/// <summary>Plays points of a situation, and says where the law does not hold.</summary>
+/// <summary>Interrupts a situation's command at the selected points, and reports each point where recovery fails.</summary>
 internal static class Law
 {
     private const int ShownLines = 4, ShownColumns = 240;
@@ -30,6 +30,6 @@ internal static class Law
         var first = details.Split('\n').TakeWhile(line => line.Length > 0).Take(ShownLines);
         var shown = first.Select(line => $"  {line[..Math.Min(line.Length, ShownColumns)]}\n");
         var again = $"./build.sh Rehearse --interruptions {situation.Name}:{point.Name}";
-        return $"{what}\n{string.Concat(shown)}  {file} has the rest. To play it again: {again}\n";
+        return $"{what}\n{string.Concat(shown)}  {file} has the rest. To run it again: {again}\n";
     }
 }

@@ -4,8 +4,10 @@ using Quorum.Running.Unfinished;
 
 namespace Quorum.Stories.Interruptions;
 
-/// <summary>A fault that shows only after an interruption. It is planted from outside, so the product has no switch for it.</summary>
-/// <param name="Spoils">The fact that the law must name.</param>
+/// <summary>
+/// A bug that appears only after an interruption. The test injects it from outside, so the product needs no switch for it.
+/// </summary>
+/// <param name="Spoils">The part of the final state that the test must report as different.</param>
 /// <param name="Around">Runs the recovery with the fault.</param>
 internal sealed record PlantedBug(string Situation, string Spoils, Func<Lab, Func<Task>, Task> Around)
 {

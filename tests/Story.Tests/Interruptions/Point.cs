@@ -3,13 +3,13 @@ using Quorum.Testing.Machine;
 namespace Quorum.Stories.Interruptions;
 
 /// <summary>One way to interrupt a command.</summary>
-/// <param name="Number">Of the write among those that count, from 1.</param>
-/// <param name="Place">Of the write among all that the command sends, from 0.</param>
-/// <param name="IsWritten">The runner dies after the write, and never sees the answer.</param>
-/// <param name="Other">A command that somebody runs before they look at <c>Status</c>.</param>
+/// <param name="Number">The write's position among the writes that are tested, starting at 1.</param>
+/// <param name="Place">The write's position among all writes of the command, starting at 0.</param>
+/// <param name="IsWritten">Whether the runner dies after the write takes effect, without receiving the response.</param>
+/// <param name="Other">Another command that runs after the interruption and before <c>Status</c>.</param>
 internal sealed record Point(int Number, int Place, Write Write, bool IsWritten, string? Other = null)
 {
-    /// <summary>As <c>--interruptions</c> takes it after the situation's name, e.g. <c>7-after</c>.</summary>
+    /// <summary>The name that follows the situation's name in <c>--interruptions</c>, e.g. <c>7-after</c>.</summary>
     public string Name => $"{Number}-{Kind}";
 
     public int ArrivedWrites => IsWritten ? Place + 1 : Place;
@@ -22,8 +22,8 @@ internal sealed record Point(int Number, int Place, Write Write, bool IsWritten,
     };
 
     /// <summary>
-    /// Returns three points for each write. Of writes that are repeated, the first, the second and the last count: for
-    /// the lock, those are its taking, a heartbeat and its release. The other commands take turns.
+    /// Returns three interruption points for each write. If a write is repeated, only its first, second and last occurrence are tested. For
+    /// the lock, these are the acquisition, a heartbeat and the release. The intervening commands are used in rotation.
     /// </summary>
     public static List<Point> AllOf(List<Write> writes, string[] others)
     {

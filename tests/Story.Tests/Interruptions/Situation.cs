@@ -1,7 +1,7 @@
 namespace Quorum.Stories.Interruptions;
 
 /// <summary>A cluster, and a command that has work to do on it.</summary>
-/// <param name="Command">What follows <c>./build.sh</c>.</param>
+/// <param name="Command">The arguments of <c>./build.sh</c>.</param>
 internal sealed record Situation(string Name, string Command)
 {
     private static readonly Shape WithAlias = Shape.Settled.Then("alias", async lab =>
@@ -10,7 +10,7 @@ internal sealed record Situation(string Name, string Command)
         await lab.MustAsync("Snapshot");
     });
 
-    /// <summary>Its rough share of the law's time. A roll has many writes, and a rotation has three rolls.</summary>
+    /// <summary>The situation's approximate share of the test time. A roll has many writes, and a rotation has three rolls.</summary>
     public int Weight => Command.Split(' ')[0] switch
     {
         "RotateSecrets" => 48,
@@ -23,9 +23,11 @@ internal sealed record Situation(string Name, string Command)
     /// <summary>Changes the cluster or the checkout before the command begins.</summary>
     public Func<Lab, Task> SetUp { get; init; } = _ => Task.CompletedTask;
 
-    /// <summary>One of these comes between the death and the advice.</summary>
+    /// <summary>Commands that may run after the runner dies and before the advice of Status is followed.</summary>
     public string[] Others { get; init; } = ["Deploy", "Snapshot", "Reader --reader-name bob --reader-indices books"];
 
-    /// <summary>The manual lets this other command drop the work, so the end may be as if the work had never begun.</summary>
+    /// <summary>
+    /// A command that is documented to abandon the interrupted work. After it, the cluster may look as if that work had never started.
+    /// </summary>
     public string? DroppedBy { get; init; }
 }

@@ -6,7 +6,7 @@ using Quorum.Stories.Restore;
 
 namespace Quorum.Stories.Interruptions;
 
-/// <summary>What the law plays. <see cref="ChangingCommands"/> sees to it that no command is left out.</summary>
+/// <summary>The situations for the interruption tests. <see cref="ChangingCommands"/> ensures that no command is missing.</summary>
 internal static class Situations
 {
     private const string Confirmed = $"--confirm {Lab.ClusterName}";
@@ -46,7 +46,7 @@ internal static class Situations
         },
         new("restore-shard", $"RestoreData --restore-indices {Notes} {Confirmed}")
         {
-            // The smoke test of a whole Deploy fails on an index without a replica.
+            // Use RollService instead of Deploy, whose smoke test fails on an index without a replica.
             SetUp = LoseAShardAsync,
             Others = ["RollService", "Snapshot", Shop],
         },
@@ -82,7 +82,7 @@ internal static class Situations
 
     private static void Configure(Lab lab) => lab.Configure("indices.recovery.max_bytes_per_sec: 70mb");
 
-    /// <summary>One slot joins, and one is drained and leaves.</summary>
+    /// <summary>Prepares a deployment that adds one slot, and drains and removes another.</summary>
     private static async Task ExchangeASlotAsync(Lab lab)
     {
         lab.Set("NodeGroups", """{"data":{},"old":{"Roles":"data","Count":1}}""");
@@ -90,7 +90,7 @@ internal static class Situations
         lab.Set("NodeGroups", """{"data":{},"next":{"Roles":"data","Count":1}}""");
     }
 
-    /// <summary>A setting changes, a template takes another's place, and so does a user.</summary>
+    /// <summary>Prepares a deployment that changes a setting, and replaces an index template and a user.</summary>
     private static async Task ChangeDeclarationsAsync(Lab lab)
     {
         Declare("events", buckets: 20000);
@@ -107,7 +107,7 @@ internal static class Situations
         }
     }
 
-    /// <summary>The template stands for the global state.</summary>
+    /// <summary>Takes a snapshot, then deletes the data and an index template, which represents the global state.</summary>
     private static async Task LoseEverythingAsync(Lab lab)
     {
         await lab.SendAsync("PUT", "/_index_template/events", """{"index_patterns":["events-*"]}""");
@@ -116,7 +116,7 @@ internal static class Situations
         await lab.SendAsync("DELETE", "/books");
     }
 
-    /// <summary>A copy of the cluster's own snapshots plays the other cluster's. The cluster has an index that they lack.</summary>
+    /// <summary>Copies the cluster's snapshots to simulate those of another cluster, then creates an index that they lack.</summary>
     private static async Task CopyAnotherClusterAsync(Lab lab)
     {
         lab.CopySnapshots("prod");
@@ -129,7 +129,10 @@ internal static class Situations
         await lab.MustAsync("Deploy");
     }
 
-    /// <summary>Two slots are stopped, because the law would ask a cluster that seems to have a master for its ids.</summary>
+    /// <summary>
+    /// Lets the certificates expire. Also stops two slots, because the test would otherwise assume a working master and query the cluster
+    /// for ids.
+    /// </summary>
     private static async Task ExpireAsync(Lab lab)
     {
         await lab.PassAsync(TimeSpan.FromDays(366));
@@ -161,7 +164,7 @@ internal static class Situations
         await logs.LoseAShardOfAsync(index);
     }
 
-    /// <summary>The other shards have documents that the snapshot lacks, and a restore must keep them.</summary>
+    /// <summary>Destroys one shard. The surviving shards have documents that the snapshot lacks, which a restore must keep.</summary>
     private static async Task LoseAShardAsync(Lab lab)
     {
         await lab.FillAsync(Notes, Lab.BookCount, replicas: 0);

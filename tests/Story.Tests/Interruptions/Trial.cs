@@ -9,32 +9,32 @@ using static Quorum.Testing.PromiseBrokenException;
 namespace Quorum.Stories.Interruptions;
 
 /// <summary>
-/// The law for one situation: wherever the runner dies, somebody who follows <c>Status</c> ends with the cluster of a
-/// run that was not interrupted.
+/// Checks this property for one situation: no matter when the runner dies, following the advice of <c>Status</c> leads to the same cluster
+/// as an uninterrupted run.
 /// </summary>
 internal sealed class Trial(Lab lab, Situation situation, SavedState start, Origin origin)
 {
     private const string Status = "Status", OtherCommand = "the other command";
 
-    /// <summary>In virtual time. No situation needs half of it.</summary>
+    /// <summary>The time limit of a recovery, in virtual time. Every situation needs less than half of it.</summary>
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(5);
 
     private readonly Dictionary<string, Facts> _ends = [];
 
-    /// <summary>What a death leaves just before each write.</summary>
+    /// <summary>For each write, the state that remains if the runner dies just before that write.</summary>
     private readonly List<Remains> _beforeWrites = [];
 
-    /// <summary>What the deaths have left from which a recovery has succeeded.</summary>
+    /// <summary>The states from which a recovery has already succeeded.</summary>
     private readonly HashSet<Remains> _recovered = [];
 
-    /// <summary>What <c>Status</c> advises after the whole run. After a <c>Destroy</c>, that is to deploy.</summary>
+    /// <summary>The advice of <c>Status</c> after an uninterrupted run. For example, after <c>Destroy</c> it advises deploying.</summary>
     private string? _lastAdvice;
 
     public List<Point> Points { get; private set; } = [];
 
     private string Command => situation.Command;
 
-    /// <summary>Sets the situation up, and finds its points.</summary>
+    /// <summary>Sets up the situation and finds its interruption points.</summary>
     public static async Task<Trial> BeginAsync(Lab lab, Situation situation)
     {
         await situation.SetUp(lab);
@@ -46,7 +46,7 @@ internal sealed class Trial(Lab lab, Situation situation, SavedState start, Orig
         return trial;
     }
 
-    /// <summary>Plays the points, and returns those at which the law does not hold, with all that was printed.</summary>
+    /// <summary>Tests the interruption points, and returns each failing point with its complete output.</summary>
     public async IAsyncEnumerable<(Point Point, string Details)> FailuresAsync(IEnumerable<Point> points, PlantedBug? bug = null)
     {
         foreach (var point in points)
@@ -88,7 +88,7 @@ internal sealed class Trial(Lab lab, Situation situation, SavedState start, Orig
         async Task Recover() => hasOtherFailed = await RecoverAsync(point.Other) is { Succeeded: false };
     }
 
-    /// <summary>Returns null when the lock has expired, or was never taken.</summary>
+    /// <summary>Returns the time until the lock expires, or null if it has expired or was never taken.</summary>
     private TimeSpan? RestOfTheLock()
     {
         var settings = lab.Settings;
@@ -101,7 +101,7 @@ internal sealed class Trial(Lab lab, Situation situation, SavedState start, Orig
 
     private Remains ReadRemains()
     {
-        // The folders of the embedded AWS hold only what the writes have made.
+        // Skip the folders of the embedded AWS, because the writes completely determine their content.
         var cloud = $"{lab.Copy.LocalFolder}/";
         var ownFiles = Directory.EnumerateFiles(lab.Root, "*", SearchOption.AllDirectories)
             .Where(file => !Path.GetDirectoryName(file)!.StartsWith(cloud, StringComparison.Ordinal));
@@ -118,7 +118,7 @@ internal sealed class Trial(Lab lab, Situation situation, SavedState start, Orig
             Require(await CanSucceedAsync(other!), $"{other} fails before and after the command, so it shows nothing\n\n{printed}");
         }
 
-        // A Destroy that is dropped halfway has ended some instances, and the others are as if it had never begun.
+        // A Destroy that is abandoned halfway has terminated some instances and left the others untouched.
         var unbegun = other is not null && other == situation.DroppedBy ? await EndOfAsync([other], other) : null;
         List<string>? differences = null;
         foreach (var commands in FairOrders(other, hasBegun))
@@ -137,7 +137,9 @@ internal sealed class Trial(Lab lab, Situation situation, SavedState start, Orig
         return ends.Any(end => !end.Has(OtherCommand));
     }
 
-    /// <summary>Returns the runs without an interruption that the end may be like. The usual one comes first.</summary>
+    /// <summary>
+    /// Returns the uninterrupted command sequences whose final state is acceptable. The most common sequence comes first.
+    /// </summary>
     private IEnumerable<string[]> FairOrders(string? other, bool hasBegun)
     {
         string[] others = other is null ? [] : [other];
@@ -159,7 +161,7 @@ internal sealed class Trial(Lab lab, Situation situation, SavedState start, Orig
         }
         else
         {
-            // Without the command, the situation's own trouble remains, and Status has advice for that too.
+            // Without the command, the problem that the situation set up remains, and Status has advice for that problem too.
             runs.Add(await RecoverAsync(other));
         }
 
@@ -176,7 +178,7 @@ internal sealed class Trial(Lab lab, Situation situation, SavedState start, Orig
         Require(!lab.Printed.Contains("a change is under way", StringComparison.Ordinal), "Status waits for a lock that has expired");
         if (between is not { Succeeded: false }) return between;
 
-        // The other command had to wait, and now has its turn.
+        // The unfinished work blocked the other command, so run that command again now.
         return await lab.RunAsync(between.Command);
     }
 
@@ -186,7 +188,7 @@ internal sealed class Trial(Lab lab, Situation situation, SavedState start, Orig
         return new Follower(lab, day) { EndsAt = _lastAdvice }.FollowAsync();
     }
 
-    /// <summary>Work that does not end is left behind as a dead runner is.</summary>
+    /// <summary>Runs the recovery, and kills it if it exceeds the time limit.</summary>
     private async Task WithinLimitAsync(Func<Task> work)
     {
         var person = new Runner();
@@ -208,8 +210,8 @@ internal sealed class Trial(Lab lab, Situation situation, SavedState start, Orig
     }
 
     /// <summary>
-    /// What a recovery starts from. To die before a write mostly leaves the same as to die after the one before it.
+    /// The state from which a recovery starts. A kill before a write usually leaves the same state as a kill after the previous write.
     /// </summary>
-    /// <param name="Time">Null under the lock, because the recovery then begins when that expires.</param>
+    /// <param name="Time">Null if the lock is held, because the recovery then starts when the lock expires.</param>
     private sealed record Remains(DateTimeOffset? Time, string FileNames, int Writes = 0, string? Other = null);
 }

@@ -4,7 +4,9 @@ using Quorum.Testing.Machine;
 
 namespace Quorum.Stories.Interruptions;
 
-/// <summary>Every write to Elasticsearch takes effect but loses its answer. The command must leave the same cluster as always.</summary>
+/// <summary>
+/// Every write to Elasticsearch takes effect, but its response is lost. The command must still produce the same final state.
+/// </summary>
 [Trait(Tier.Name, Tier.Ci)]
 public sealed partial class UnansweredWriteTests
 {
@@ -14,11 +16,16 @@ public sealed partial class UnansweredWriteTests
     /// <summary><c>Curl</c> sends a person's own request, and never repeats it.</summary>
     public static TheoryData<string> Names => [.. Situations.All.Select(situation => situation.Name).Except(["curl"])];
 
-    /// <summary>These writes are not repeated under the same name, so only the first of each kind loses its answer.</summary>
+    /// <summary>
+    /// Matches writes that are not retried under the same name. Only the first write of each such kind loses its response.
+    /// </summary>
     [GeneratedRegex("/_create/|/_restore$|/_rollover$|^PUT /_snapshot/[^/]+/|^POST /_security/api_key$|^POST .*/token/")]
     private static partial Regex SentOnce { get; }
 
-    /// <summary>A second request would be refused, or would make a second secret. So the command fails, and is run again.</summary>
+    /// <summary>
+    /// Matches requests that Quorum cannot retry, because a retry would be refused or would create a second secret. The command fails, and
+    /// the test runs it again.
+    /// </summary>
     [GeneratedRegex(@"POST \S+(/_restore|/_rollover|/api_key|/token/\S+) on \S+ no_answer")]
     private static partial Regex NeedsAnotherRun { get; }
 
@@ -26,7 +33,7 @@ public sealed partial class UnansweredWriteTests
     [MemberData(nameof(Names))]
     public async Task Command_WhoseWritesLoseTheirAnswers_EndsAsWithThem(string name)
     {
-        Assert.SkipWhen(OperatingSystem.IsWindows(), "the situations change volumes as a POSIX machine has them");
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "changing the volumes requires a POSIX system");
         var situation = Situations.Named(name);
         await using var lab = await Lab.OpenAsync(situation.Shape);
         await situation.SetUp(lab);

@@ -8,7 +8,7 @@ using Quorum.Stories.Roll;
 
 namespace Quorum.Stories.Kibana;
 
-/// <summary>Kibana behind a load balancer. The workflow's roles run every command that needs no administrator.</summary>
+/// <summary>Tests Kibana behind a load balancer. Commands run with the workflows' IAM roles unless they need an administrator.</summary>
 public sealed class KibanaAddressTests(ITestOutputHelper output) : Story
 {
     public const string Ours = "kibanaHost=kibana.example.com;kibanaCidrs=10.8.0.0/16;"
@@ -24,7 +24,7 @@ public sealed class KibanaAddressTests(ITestOutputHelper output) : Story
         ["team's"] = (Teams, [TeamsBalancer.Name]),
     };
 
-    /// <summary>Each commit plays two of the twelve.</summary>
+    /// <summary>CI runs two of the twelve address changes for each commit.</summary>
     public static IEnumerable<TheoryDataRow<string, string, bool>> Moves =>
         AllMoves.Select((move, row) => move.WithTrait(Tier.Name, Tier.InTurn(Tier.Ci, row, rows: 6)));
 
@@ -83,7 +83,7 @@ public sealed class KibanaAddressTests(ITestOutputHelper output) : Story
 
         new TeamsBalancer(Lab).MakeUnfitGroup();
 
-        Assert.Matches("not ip; .*not HTTP; .*vpc-other.*no load balancer.*redirects", await FailsAsync("deploy", "Deploy"));
+        Assert.Matches("not ip; .*not HTTP; .*vpc-other.*no load balancer.*returns a redirect", await FailsAsync("deploy", "Deploy"));
         Assert.Equal(tasks, await Lab.TasksAsync());
     }
 
@@ -93,14 +93,15 @@ public sealed class KibanaAddressTests(ITestOutputHelper output) : Story
     {
         new TeamsBalancer(Lab).Make("sg-of-the-team");
         SetOptions(Teams);
-        var advised = Regex.Match(await FailsAsync("deploy", "Deploy"), @"(?<=the security group )\S+").Value;
+        var advised = Regex.Match(await FailsAsync("deploy", "Deploy"), @"(?<=the security group )[^\s,]+").Value;
 
         new TeamsBalancer(Lab).Make(advised);
         await MustAsync("deploy", "Deploy");
 
         new TeamsBalancer(Lab).Make("sg-of-the-team");
         await Lab.PassAsync(TimeSpan.FromMinutes(6));
-        Assert.Contains("tools calls it unhealthy (Request timed out)", await FailsAsync("nightly", "Smoke --write-probe false"));
+        Assert.Contains(
+            "tools reports Kibana's task as unhealthy (Request timed out)", await FailsAsync("nightly", "Smoke --write-probe false"));
     }
 
     [Fact]
@@ -117,7 +118,7 @@ public sealed class KibanaAddressTests(ITestOutputHelper output) : Story
             LoadBalancers = [new() { TargetGroupArn = TeamsBalancer.GroupArn, ContainerName = "kibana", ContainerPort = 5601 }],
         });
         await Lab.PassAsync(TimeSpan.FromMinutes(1));
-        Assert.Contains("quorum-test-kibana does not have its task", await FailsAsync("nightly", "Smoke --write-probe false"));
+        Assert.Contains("Kibana's task is not registered in quorum-test-kibana", await FailsAsync("nightly", "Smoke --write-probe false"));
 
         await MustAsync("deploy", "Deploy");
         Assert.Equal([TeamsBalancer.Name, "quorum-test-kibana"], await JoinedAsync());
@@ -156,7 +157,10 @@ public sealed class KibanaAddressTests(ITestOutputHelper output) : Story
 
     private void SetOptions(string options) => Lab.Copy.Configure(("InfraOptions", $"{Trust};{options}"));
 
-    /// <summary>Our own balancer comes and goes with rights of the deploy role, which only an administrator can change.</summary>
+    /// <summary>
+    /// Changes Kibana's address. Adding or removing Quorum's load balancer changes the deploy role's permissions, which requires an
+    /// administrator.
+    /// </summary>
     private async Task<string> MoveAsync(string before, string after)
     {
         SetOptions(Addresses[after].Options);

@@ -22,7 +22,7 @@ using EcsTask = Amazon.ECS.Model.Task;
 
 namespace Quorum.Stories.Kibana;
 
-/// <summary>Kibana's life, on simulated nodes and a simulated Kibana.</summary>
+/// <summary>Tests Kibana's lifecycle, with simulated nodes and a simulated Kibana.</summary>
 [FromNothing]
 public sealed class KibanaTests : Story
 {
@@ -66,7 +66,7 @@ public sealed class KibanaTests : Story
             return true;
         });
         await Lab.UntilAlarmAsync("kibana", "ALARM");
-        Assert.Contains("kibana: it is stopped", (await Assert.ThrowsAsync<StageException>(() => Lab.SmokeAsync())).Message);
+        Assert.Contains("kibana: the service is stopped", (await Assert.ThrowsAsync<StageException>(() => Lab.SmokeAsync())).Message);
 
         // The snapshot has a token that SSM no longer has.
         await Lab.RestoreAsync(["--restore-features", "kibana+security"]);
@@ -122,7 +122,7 @@ public sealed class KibanaTests : Story
         Lab.Copy.Configure(("SessionPlugin", "none"));
         Assert.StartsWith("Kibana needs a tunnel", (await Assert.ThrowsAsync<StageException>(() => LogInAsync("elastic"))).Message);
         var refused = await Assert.ThrowsAsync<StageException>(RotateSecretsAsync);
-        Assert.Contains("RunCommand would keep it in its history", refused.Message);
+        Assert.Contains("RunCommand would keep the token in its history", refused.Message);
     }
 
     [Fact]
@@ -158,7 +158,7 @@ public sealed class KibanaTests : Story
         Assert.EndsWith("Kibana: 8.17.2 started", rolled.Outcome.Summary);
     }
 
-    /// <summary>A team's key that is new, the same one changed, and a key that is copied over Quorum's.</summary>
+    /// <summary>Adds a team's own encryption key, changes that key, and then overwrites a key that Quorum generated.</summary>
     private async Task ChangeSecretsAsync()
     {
         const string teams = "keystore/xpack.encryptedSavedObjects.encryptionKey";
@@ -211,7 +211,7 @@ public sealed class KibanaTests : Story
         Assert.Equal(order.Order(), order);
     }
 
-    /// <summary>Somebody asks for Kibana's status all the time. A simulated Kibana asks the nodes for each answer.</summary>
+    /// <summary>Rotates the secrets while polling Kibana's status. The simulated Kibana queries the nodes for each response.</summary>
     private async Task RotateAsync()
     {
         var (before, answers) = (await TasksAsync(), new List<HttpStatusCode>());
@@ -243,9 +243,9 @@ public sealed class KibanaTests : Story
 
         var failure = await Assert.ThrowsAnyAsync<StageException>(() => Lab.DeployAsync());
 
-        Assert.Contains("the former task still serves", failure.Message);
+        Assert.Contains("the old task still serves", failure.Message);
         Assert.Contains("Logs --logs-of kibana", failure.WayOut);
-        // Every slot has its new revision, and Kibana its former one.
+        // Every slot runs its new revision, while Kibana still runs its previous revision.
         Assert.Contains("kibana", Assert.Single(Lab.Revisions(await Lab.TasksAsync()).Intersect(before)));
         var log = await Lab.OnClusterAsync((_, cluster) => cluster.LogsAsync("kibana", default));
         Assert.Contains(log, line => line.Text.Contains("QUORUM_SESSION_KEY must have", StringComparison.Ordinal));

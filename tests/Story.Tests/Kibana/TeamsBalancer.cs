@@ -3,7 +3,7 @@ using Quorum.LocalCloud.Apply;
 
 namespace Quorum.Stories.Kibana;
 
-/// <summary>A load balancer that another stack of the account has made.</summary>
+/// <summary>A load balancer that another stack in the same account has created.</summary>
 internal sealed class TeamsBalancer(Lab lab)
 {
     public const string Name = "tools", GroupArn = $"{Arns}targetgroup/{Name}/0123456789abcdef";

@@ -11,7 +11,7 @@ using Quorum.Stories.Roll;
 
 namespace Quorum.Stories.Logins;
 
-/// <summary>API keys, by the commands of their page. <see cref="LoginLawTests"/> has the sequences.</summary>
+/// <summary>Tests API keys with the documented commands. <see cref="LoginLawTests"/> covers random sequences of commands.</summary>
 public sealed class ApiKeyTests : Story
 {
     internal static readonly RealTrial[] Trials =
@@ -142,7 +142,7 @@ public sealed class ApiKeyTests : Story
         var smoke = await Lab.OnClusterAsync(async (_, found) =>
             await KeyEndings.ReadAsync(await found.ClientAsync(ClusterUse.Smoke, default), later, default));
         var list = new EndingList(later, smoke, Unread: []);
-        Assert.Matches("^the API key of news ends on .*Application --application-name news --login-action rotate", list.ForTheIssue);
+        Assert.Matches("^the API key of news expires on .*Application --application-name news --login-action rotate", list.ForTheIssue);
 
         await logins.StatusAsync(await logins.SuperuserAsync(), "DELETE /_security/api_key", new { name = "news-a" });
         Assert.Contains("the API key of news does not work (it was invalidated)", LabLogins.Warnings((await Lab.SmokeAsync()).Outcome));
@@ -187,7 +187,7 @@ public sealed class ApiKeyTests : Story
         Assert.Equal(200, await logins.StatusAsync(lasting));
         foreach (var credential in ended) Assert.Equal(401, await logins.StatusAsync(credential));
         Assert.Null(await logins.KeyAsync("gone"));
-        Assert.Contains("were ended: leaked of elastic", LabLogins.Warnings(outcome));
+        Assert.Contains("has invalidated them: leaked of elastic", LabLogins.Warnings(outcome));
     }
 
     [Fact]
@@ -207,7 +207,7 @@ public sealed class ApiKeyTests : Story
 
         Assert.Contains("wiki", LabLogins.Warnings(outcome));
         Assert.Equal(200, await logins.StatusAsync(await logins.PasswordAsync("wiki"), "GET /wiki-*/_search"));
-        Assert.Matches("moved came from another cluster.*Shipper --shipper-name moved", LabLogins.Warnings(outcome));
+        Assert.Matches("moved was restored from another cluster.*Shipper --shipper-name moved", LabLogins.Warnings(outcome));
         foreach (var credential in theirs) Assert.Equal(401, await logins.StatusAsync(credential));
         Assert.Equal(201, await logins.StatusAsync(await logins.PasswordAsync("moved"), "POST /theirs/_doc", new { }));
         Assert.Equal(201, await logins.StatusAsync(await logins.KeyAsync("moved"), "POST /theirs/_doc", new { }));

@@ -10,7 +10,10 @@ using Quorum.Verification;
 
 namespace Quorum.Stories.Logins;
 
-/// <summary>A new application is narrow. One of an earlier release keeps its rights until somebody chooses others.</summary>
+/// <summary>
+/// A new application gets narrow permissions. An application from an earlier release keeps its permissions until they are changed
+/// explicitly.
+/// </summary>
 public sealed class ApplicationRightsTests : Story
 {
     private const string Shop = "./build.sh Application --application-name shop", Rollover = "indices:admin/rollover";
@@ -44,7 +47,8 @@ public sealed class ApplicationRightsTests : Story
         Assert.Contains("manage", await PrivilegesAsync("wiki"));
 
         var verified = await VerifyAsync();
-        Assert.Contains(verified.Facts, fact => fact.Key == StageOutcome.Warning && fact.Value.StartsWith("wiki has the wide rights"));
+        Assert.Contains(
+            verified.Facts, fact => fact.Key == StageOutcome.Warning && fact.Value.StartsWith("wiki has the wide permissions"));
         var advice = Assert.Single(verified.Next, next => next.Contains("wiki"));
         await RunAsync(Page.Arguments(advice[advice.IndexOf("./build.sh", StringComparison.Ordinal)..]));
 
@@ -73,7 +77,7 @@ public sealed class ApplicationRightsTests : Story
         Assert.Empty((await PrivilegesAsync("blog")).Intersect(["manage", Rollover]));
     }
 
-    /// <summary>The role as the releases up to now have stored it.</summary>
+    /// <summary>Stores the application's role as earlier releases defined it.</summary>
     private async Task PutReleasedRoleAsync(string name)
     {
         string[] privileges = ["manage", "read", "write"];

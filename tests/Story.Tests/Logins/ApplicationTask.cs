@@ -8,8 +8,8 @@ using Quorum.Roll;
 namespace Quorum.Stories.Logins;
 
 /// <summary>
-/// An application that knows only the files that Application wrote. The simulated ECS starts its task, but runs no programs: the samples
-/// run beside it, with the variables that the task got.
+/// An application that is configured only by the files that the Application command wrote. The simulated ECS starts its task but runs no
+/// programs, so the sample programs run locally with the task's environment variables.
 /// </summary>
 internal sealed class ApplicationTask(Lab lab, string name)
 {
@@ -48,7 +48,7 @@ internal sealed class ApplicationTask(Lab lab, string name)
         return tasks.Single();
     }
 
-    /// <summary>Takes what ECS would give a task of the application now.</summary>
+    /// <summary>Reads the environment variables that ECS would now pass to a task of the application.</summary>
     public async Task<IReadOnlyDictionary<string, string?>> ReadVariablesAsync()
     {
         using var aws = new AwsClients(lab.Settings);
@@ -58,7 +58,7 @@ internal sealed class ApplicationTask(Lab lab, string name)
         return _variables;
     }
 
-    /// <summary>With what the task got at its last start.</summary>
+    /// <summary>Creates a client with the settings that the task received when it last started.</summary>
     public HttpClient Client(string? ca = null) => new(DirectAccess.Create(
         ca ?? _variables["ELASTICSEARCH_CA"], new(_variables["ELASTICSEARCH_LOGIN"]!.Split(':')[0], Password), new(), connectsAnew: true))
     {
@@ -78,7 +78,7 @@ internal sealed class ApplicationTask(Lab lab, string name)
         return container[list]!.AsArray().ToDictionary(each => $"{each!["name"]}", each => $"{each![field]}");
     }
 
-    // As a team would in its own infra/.
+    // Adds the execution role as a team would in its own Pulumi program in infra/.
     private async Task<string> AddRoleAsync(string policy)
     {
         const string trust = """

@@ -12,7 +12,7 @@ using Quorum.Stories.Real;
 
 namespace Quorum.Stories.Logins;
 
-/// <summary>From a green cluster to applications and people that use it, by the commands of the documentation.</summary>
+/// <summary>Tests the documented commands that give applications and people access to a cluster.</summary>
 public sealed class ApplicationTests : Story
 {
     private const string Shop = "./build.sh Application --application-name shop";
@@ -71,7 +71,7 @@ public sealed class ApplicationTests : Story
         await RunAsync(_page.Take($"{Shop} --login-action retire"));
         Assert.Equal((HttpStatusCode.Unauthorized, HttpStatusCode.OK), (await StatusAsync(former), await StatusAsync(present)));
 
-        // A user that the cluster has lost comes back with the password that running tasks hold.
+        // A deleted user is recreated with the password that the running tasks already use.
         using var admin = await Lab.HttpAsync();
         Assert.Equal(HttpStatusCode.OK, await StatusAsync(admin, "DELETE _security/user/shop-b"));
         await RunAsync(_page.Take(Shop));
@@ -110,7 +110,7 @@ public sealed class ApplicationTests : Story
         var wiki = await Assert.ThrowsAsync<StageException>(() => RunAsync("Application", "--application-name", "wiki"));
         var shop = await Assert.ThrowsAsync<StageException>(() => RunAsync("Reader", "--reader-name", "shop", "--reader-indices", "*"));
 
-        Assert.Contains("made by hand", wiki.Message);
+        Assert.Contains("created by hand", wiki.Message);
         Assert.Contains("belongs to an application", shop.Message);
     }
 
@@ -127,7 +127,7 @@ public sealed class ApplicationTests : Story
 
         var (waiting, _) = await Lab.DeployAsync();
         Assert.Equal(StageResult.Unchanged, waiting["RollService"].Result);
-        Assert.Contains("restart the applications, then ./build.sh Deploy --clients-restarted", waiting["ProvisionInfra"].Next);
+        Assert.Contains("restart the applications, then run ./build.sh Deploy --clients-restarted", waiting["ProvisionInfra"].Next);
         await task.StartAsync();
         await Lab.DeployAsync(Lab.Settings with { ClientsRestarted = true });
 
@@ -174,7 +174,7 @@ public sealed class ApplicationTests : Story
             (context, provisioned) => LoginCommand.For(request).RunOnAsync(context, provisioned), Lab.By(command));
     }
 
-    /// <summary>One request by the line that Connect prints.</summary>
+    /// <summary>Sends one request with the curl command that Connect prints.</summary>
     private async Task<string> CurlAsync(string[] command, string path, params string[] more)
     {
         using var end = new CancellationTokenSource();

@@ -13,7 +13,7 @@ using Quorum.Snapshots;
 
 namespace Quorum.Stories.Logins;
 
-/// <summary>A cluster's logins, as a team changes them and as applications use them. A credential is its Authorization header.</summary>
+/// <summary>Helpers that change and use a cluster's logins. A credential is represented by its Authorization header.</summary>
 internal sealed class LabLogins(Lab lab, HttpClient http) : IDisposable
 {
     private readonly AwsClients _aws = new(lab.Settings);
@@ -22,7 +22,7 @@ internal sealed class LabLogins(Lab lab, HttpClient http) : IDisposable
 
     public SecretNames Names { get; } = new(lab.Settings.ParameterPath, lab.Settings.ClusterName);
 
-    /// <summary>Trusts the cluster's CAs of this moment.</summary>
+    /// <summary>Creates an instance that trusts the cluster's current CAs.</summary>
     public static async Task<LabLogins> OfAsync(Lab lab)
     {
         using var any = await lab.HttpAsync();
@@ -32,7 +32,7 @@ internal sealed class LabLogins(Lab lab, HttpClient http) : IDisposable
         return new(lab, new HttpClient(handler) { BaseAddress = any.BaseAddress });
     }
 
-    /// <param name="command">Application or Shipper, then the option with the name, then the others.</param>
+    /// <param name="command">Application or Shipper, followed by the name option and then any other options.</param>
     public Task<StageOutcome> RunAsync(params string[] command)
     {
         var kind = Enum.Parse<AccountKind>(command[0]);
@@ -52,13 +52,13 @@ internal sealed class LabLogins(Lab lab, HttpClient http) : IDisposable
         else File.WriteAllText(path, text);
     }
 
-    /// <summary>What Deploy does after the roll.</summary>
+    /// <summary>Applies the files in <c>cluster/</c>, as Deploy does after the roll.</summary>
     public Task<StageOutcome> DeployAsync(params string[] options) => lab.OnClusterAsync(
         (context, cluster) => new ClusterDeclarations(context)
             .ApplyAsync(cluster, StageOutcome.Unchanged("RollService", "rolled"), Lab.Quiet, default),
         lab.By(options));
 
-    /// <returns>Its name.</returns>
+    /// <returns>The snapshot's name.</returns>
     public async Task<string> SnapshotAsync()
     {
         var outcome = await lab.OnClusterAsync(
@@ -66,14 +66,14 @@ internal sealed class LabLogins(Lab lab, HttpClient http) : IDisposable
         return outcome.Facts.Single(fact => fact.Key == "Snapshot").Value;
     }
 
-    /// <returns>Null when SSM has none.</returns>
+    /// <returns>The Authorization header, or null if SSM has no password for the login.</returns>
     public async Task<string?> PasswordAsync(string account)
     {
         var login = await Store.ReadAsync(Names.Login(account), default);
         return login is null ? null : $"Basic {Base64(login)}";
     }
 
-    /// <returns>Null when SSM has none.</returns>
+    /// <returns>The Authorization header, or null if SSM has no API key for the login.</returns>
     public async Task<string?> KeyAsync(string account)
     {
         var key = await Store.ReadAsync(Names.ApiKey(account), default);
@@ -83,7 +83,7 @@ internal sealed class LabLogins(Lab lab, HttpClient http) : IDisposable
         return key is null ? null : $"ApiKey {key}";
     }
 
-    /// <summary>Makes a key past Quorum.</summary>
+    /// <summary>Creates an API key directly in Elasticsearch, without Quorum.</summary>
     public async Task<string> MakeKeyAsync(string owner, string name)
     {
         using var answer = await SendAsync(owner, "POST /_security/api_key", new { name });

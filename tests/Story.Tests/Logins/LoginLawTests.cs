@@ -5,8 +5,8 @@ using Quorum.Stories.Restore;
 namespace Quorum.Stories.Logins;
 
 /// <summary>
-/// The law of logins: after any sequence of commands, exactly the passwords and API keys that were published and have not been ended work,
-/// and they have today's rights. A seed shuffles the commands. After each, every credential that ever existed is tried.
+/// Property: after any sequence of commands, a password or API key works exactly if it was published and not revoked, and it has the
+/// login's current permissions. A seed shuffles the commands. After each command, the test tries every credential that ever existed.
 /// </summary>
 public sealed class LoginLawTests(ITestOutputHelper output) : Story
 {
@@ -67,7 +67,7 @@ public sealed class LoginLawTests(ITestOutputHelper output) : Story
         }
     }
 
-    // Each command returns false when it does not apply to the login as it is.
+    // Each command returns false if it does not apply to the login's current state.
     private async Task<bool> MakeAsync(Login login)
     {
         if (login.IsEnabled) return false;
@@ -150,7 +150,7 @@ public sealed class LoginLawTests(ITestOutputHelper output) : Story
         return true;
     }
 
-    // All that RotateSecrets does to users. Its two rolls would take most of the time, so ApiKeyTests runs the whole command once.
+    // Runs only the user changes of RotateSecrets, because its rolls are slow. ApiKeyTests runs the complete command once.
     private Task<bool> RotateSecretsAsync(Login _) => Lab.OnClusterAsync(async (_, cluster) =>
     {
         var nodes = await cluster.NodesAsync(default);
@@ -179,7 +179,10 @@ public sealed class LoginLawTests(ITestOutputHelper output) : Story
         return true;
     }
 
-    /// <summary>A declared login gets its index from a role of the team, so that its own entry does not change with its rights.</summary>
+    /// <summary>
+    /// Applies the login's settings. A declared login gets its index permissions from a separate role, so they can change without an edit
+    /// to users.yml.
+    /// </summary>
     private async Task ApplyAsync(Login login)
     {
         var key = login.WantsKey ? "true" : "false";
@@ -199,7 +202,9 @@ public sealed class LoginLawTests(ITestOutputHelper output) : Story
         foreach (var credential in _credentials.Where(each => each.Login == login && which(each))) credential.HasEnded = true;
     }
 
-    /// <summary>SSM has a new credential only where the present generation has none, and never one that was seen before.</summary>
+    /// <summary>
+    /// Asserts that a new credential appears in SSM only if the login's current generation has none, and that no credential is reused.
+    /// </summary>
     private async Task CheckPublishedAsync(Login login)
     {
         Check(Kind.Password, login.Exists, await _logins.PasswordAsync(login.Name));
@@ -223,7 +228,7 @@ public sealed class LoginLawTests(ITestOutputHelper output) : Story
         var what = $"step {_step}: the {credential.Kind} of {credential.Login.Name} from step {credential.Step}";
         Assert.Equal((what, credential.Works ? 200 : 401), (what, await _logins.StatusAsync(credential.Header)));
 
-        // A key that a login made itself keeps the rights of its day: only its owner could change them.
+        // A key that a login created itself keeps its original permissions, because only its owner could change them.
         if (!credential.Works || credential.Kind == Kind.OwnKey) return;
         foreach (var index in Indices)
         {
@@ -250,11 +255,11 @@ public sealed class LoginLawTests(ITestOutputHelper output) : Story
 
         public string Index { get; set; } = Indices[0];
 
-        /// <summary>Counts its passwords.</summary>
+        /// <summary>The number of passwords that the login has had.</summary>
         public int Generation { get; set; }
     }
 
-    /// <param name="Step">When it was made.</param>
+    /// <param name="Step">The step in which the credential was created.</param>
     private sealed record Credential(Login Login, Kind Kind, string Header, int Generation, int Step)
     {
         public bool HasEnded { get; set; }

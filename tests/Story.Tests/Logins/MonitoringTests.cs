@@ -1,6 +1,6 @@
 namespace Quorum.Stories.Logins;
 
-/// <summary>The login of a metrics collector. The trial <c>prometheus</c> has the real one.</summary>
+/// <summary>Tests the login of a metrics collector. The end-to-end test <c>prometheus</c> uses a real collector.</summary>
 public sealed class MonitoringTests : Story
 {
     private const string Command = "Monitoring --monitoring-name prometheus";

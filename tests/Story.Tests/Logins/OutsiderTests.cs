@@ -11,7 +11,7 @@ using Quorum.Stories.Restore;
 
 namespace Quorum.Stories.Logins;
 
-/// <summary>The node that is asked first runs on another cluster's state. The other two are the cluster.</summary>
+/// <summary>The node that Quorum queries first has the data of another cluster. The other two nodes form the real cluster.</summary>
 [FromNothing]
 public sealed class OutsiderTests : Story
 {
@@ -20,7 +20,7 @@ public sealed class OutsiderTests : Story
     [Theory]
     [InlineData("off", false, "its data belongs to cluster another")]
     [InlineData("off", true, "its data belongs to cluster another")]
-    [InlineData("on", false, "it answers 401")]
+    [InlineData("on", false, "it responds with 401")]
     [Trait(Tier.Name, Tier.Ci)]
     public async Task Outsider_AskedFirst_IsTheOnlySlotThatIsOutAndCanBeWiped(string security, bool electsItself, string cause)
     {
@@ -50,7 +50,9 @@ public sealed class OutsiderTests : Story
             await (await cluster.ClientAsync(ClusterUse.Admin, default)).CountAsync(Index, default)));
     }
 
-    /// <summary>What a roll, a restore and a person see. Each begins with a client that has asked nobody yet.</summary>
+    /// <summary>
+    /// Checks the cluster as seen by a roll, a restore and Curl. Each uses a new client that has not contacted any node yet.
+    /// </summary>
     private static async Task<bool> ReadAsync(StageContext context, ProvisionedCluster cluster)
     {
         var next = new Goal(cluster.PresentGoal.ClusterName, cluster.PresentGoal.Slots.Select(slot => slot with { Target = "next" }));
@@ -65,7 +67,7 @@ public sealed class OutsiderTests : Story
         return true;
     }
 
-    /// <summary>A node without a master opens its port when discovery.initial_state_timeout is over.</summary>
+    /// <summary>Waits for the node to respond. A node without a master opens its port only after discovery.initial_state_timeout.</summary>
     private async Task<bool> UntilItAnswersAsync(StageContext context, ProvisionedCluster cluster)
     {
         var outsider = (await cluster.ClientAsync(ClusterUse.Smoke, default)).Only((await cluster.NodesAsync(default))[0]);

@@ -21,12 +21,12 @@ public sealed class RescueTests : Story
     [Fact]
     public async Task Volume_LostWithAShardAndTheSecurityIndex_IsMendedAndNoSurvivingDocumentIsLost()
     {
-        // Quorum's own client would fall back on the rescue login. A person's does not.
+        // Use a plain client, because Quorum's own client would fall back to the rescue login.
         using var person = await Lab.HttpAsync();
         var client = new ElasticsearchClient(person, (await Lab.ClientAsync()).Nodes, clock: Lab.Clock);
         await client.CreateIndexAsync("notes", shards: 3, replicas: 0, default);
         await Lab.MakeSecurityIndexAsync();
-        // Nobody can log in until its shard has started.
+        // Nobody can log in until the shard of the security index has started.
         await Lab.Clock.Delay(TimeSpan.FromSeconds(5), Lab.Cancellation);
         await client.WaitAsync("wait_for_status=green&wait_for_no_relocating_shards=true", TimeSpan.FromMinutes(1), default);
         await WriteAsync(1);
@@ -43,7 +43,7 @@ public sealed class RescueTests : Story
         await RunAsync(slot, tasks: 0);
         await Assert.ThrowsAsync<ElasticsearchException>(() => client.AuthenticateAsync(default));
         var early = await Assert.ThrowsAsync<StageException>(() => Lab.RestoreAsync(command));
-        Assert.Contains($"it may be on {slot}", early.Message);
+        Assert.Contains($"its data may be on a slot that is not in the cluster: {slot}", early.Message);
         foreach (var file in Directory.GetFiles(Lab.Settings.LocalFolder + $"/volumes/{slot}", "*", SearchOption.AllDirectories))
             File.Delete(file);
         await RunAsync(slot, tasks: 1);
@@ -53,11 +53,11 @@ public sealed class RescueTests : Story
             Lab.RestoreAsync(command, progress: Recovery.EndsAt($"quorum-refill-notes[{lost}]")));
         var mended = await Lab.RestoreAsync(command);
 
-        Assert.Contains(mended.Facts, fact => fact.Value.StartsWith($"the snapshot lacks what was written to notes[{lost}] after"));
+        Assert.Contains(mended.Facts, fact => fact.Value.StartsWith($"anything written to notes[{lost}] after"));
         Assert.Equal(60 - written.Count(note => int.Parse(note.Id) > 30), (await Lab.DigestAsync("notes")).Count);
         Assert.DoesNotContain(await client.NamesInUseAsync(default), name => name.StartsWith("quorum-"));
         await Lab.UntilAsync(status => status.Health == HealthStatus.Green);
-        // Only the partial snapshot has it.
+        // Only the partial snapshot contains this index.
         var healthy = await Lab.RestoreAsync(["--restore-indices", "healthy", "--restore-prefix", "x"]);
         Assert.Contains("12 documents", healthy.Summary);
 

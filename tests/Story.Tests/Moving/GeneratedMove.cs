@@ -4,7 +4,7 @@ using static Quorum.Testing.PromiseBrokenException;
 namespace Quorum.Stories.Moving;
 
 /// <summary>
-/// Plays the move of one seed as a team would, and holds it to the four laws of <c>docs/move-in.md</c>.
+/// Runs a migration that is generated from a seed, and checks the four properties in <c>docs/move-in.md</c>.
 /// The indices move all at once, or in two parts.
 /// </summary>
 internal sealed class GeneratedMove
@@ -31,13 +31,13 @@ internal sealed class GeneratedMove
         _answers = new(old.Client, here, _stem);
     }
 
-    /// <summary>Plants a bug, by spoiling the cluster right after each last round.</summary>
+    /// <summary>Plants a bug by altering a moved index right after each last round.</summary>
     public Func<string, Task>? Spoil { get; init; }
 
     private string Repository => $"{_stem}backups";
 
-    /// <summary>Plays all seeds, also after one has failed.</summary>
-    /// <returns>How often each kind of event was played.</returns>
+    /// <summary>Runs all seeds, even after a failure.</summary>
+    /// <returns>How often each kind of event occurred.</returns>
     public static async Task<string> PlayAsync(Lab lab, OldSide old, PlainClient here, IEnumerable<int> seeds)
     {
         var moves = seeds.Select(seed => new GeneratedMove(lab, old, here, seed)).ToList();
@@ -52,7 +52,7 @@ internal sealed class GeneratedMove
         return $"{moves.Count} moves, with {string.Join(", ", kinds.Select(kind => $"{kind.Key} ({kind.Value})"))}";
     }
 
-    /// <returns>Null when all laws hold.</returns>
+    /// <returns>A description of the violated property, or null if all properties hold.</returns>
     public async Task<string?> WhyBrokenAsync()
     {
         _lab.Begin(TimeSpan.FromMinutes(30));
@@ -94,7 +94,7 @@ internal sealed class GeneratedMove
             Require($"{health["status"]}" == "green", "the cluster stays yellow, so no roll could follow");
 
             bool IsNamed(string alias, IEnumerable<string> moved) => !moved.Any(index => IsOf(part, index))
-                && last.Output.Contains($"{alias} has another write index", StringComparison.Ordinal);
+                && last.Output.Contains($"{alias} has a different write index", StringComparison.Ordinal);
         }
     }
 
@@ -164,7 +164,7 @@ internal sealed class GeneratedMove
         if (OneIn(5)) await WriteLateAsync(move, part);
         await _life.AfterTheLastSnapshotAsync();
 
-        // An alias that has come onto these indices since the dry run may meet an early write only now.
+        // An alias that was added since the dry run may conflict with an index that an early write created on the new cluster.
         var before = await IdentitiesAsync();
         if (before.ContainsKey(_life.Series)) await UntilTheDryRunPassesAsync($"{move} --move-last");
 
@@ -186,10 +186,14 @@ internal sealed class GeneratedMove
         return last;
     }
 
-    /// <summary>After a move was given up, the last round is the first. To it, each block may be the switch-over's.</summary>
+    /// <summary>
+    /// Restores write blocks as the output advises. After an abandoned move, the last round is also the first, so Quorum cannot distinguish
+    /// a permanent write block from one that was added for the switch-over.
+    /// </summary>
     private async Task BlockAsAdvisedAsync(LabRun last, string part)
     {
-        var told = last.Output.Split('\n').Where(line => line.Contains("index.blocks.write=true ends that", StringComparison.Ordinal));
+        var told = last.Output.Split('\n')
+            .Where(line => line.Contains("to block writes, set index.blocks.write=true", StringComparison.Ordinal));
         foreach (var (index, _) in _life.Differences.Where(each => IsOf(part, each.Index)))
         {
             if (told.Any(line => line.Contains(index, StringComparison.Ordinal)))
@@ -213,20 +217,20 @@ internal sealed class GeneratedMove
     {
         for (var refusals = 0; await RunAsync($"{move} --dry-run") is { Succeeded: false } refused; refusals++)
         {
-            var advice = PrintedAdvice.First(refused.Output, "go on without");
+            var advice = PrintedAdvice.First(refused.Output, "exclude the listed names");
             Require(advice is not null && refusals < MostRefusals, $"law 2: the advice does not lead on: {refused.Output}");
             await ConfirmAsync(advice!.Commands[0]);
         }
     }
 
-    /// <returns>The command that <c>Status</c> prints for it; null when it shows no move.</returns>
+    /// <returns>The command that <c>Status</c> prints for abandoning the move, or null if it shows no move.</returns>
     private async Task<string?> GivingUpAsync()
     {
         var commands = PrintedAdvice.AllCommands((await _lab.MustAsync("Status")).Output);
         return commands.Where(words => words[0] == "MoveIn").Select(words => string.Join(' ', words)).FirstOrDefault();
     }
 
-    /// <summary>Each restore gives an index a new identity.</summary>
+    /// <summary>Returns the UUIDs of each index, which reveal whether the index was restored again.</summary>
     private async Task<Dictionary<string, string>> IdentitiesAsync() => (await _answers.IndicesAsync(_here)).ToDictionary(
         index => index.Key, index => $"{index.Value!["settings"]!["index.uuid"]} {index.Value["settings"]!["index.history.uuid"]}");
 

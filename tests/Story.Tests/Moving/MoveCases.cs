@@ -3,7 +3,10 @@ using static Quorum.Testing.PromiseBrokenException;
 
 namespace Quorum.Stories.Moving;
 
-/// <summary>Rounds that go wrong, for real and simulated nodes. The cluster plays the old one first, and then forgets the index.</summary>
+/// <summary>
+/// Failure cases of MoveIn, for real and simulated nodes. The test cluster first acts as the old cluster: it takes snapshots of an index,
+/// then deletes the index.
+/// </summary>
 internal sealed class MoveCases(Lab lab, string index)
 {
     /// <summary>What the second snapshot holds: document 1 is deleted, 2 is changed, and 4 is new.</summary>
@@ -11,7 +14,7 @@ internal sealed class MoveCases(Lab lab, string index)
 
     public string Round(int snapshot) => $"MoveIn --move-from backups/{index}/ --move-snapshot move-{snapshot}";
 
-    /// <summary>Leaves two snapshots of the index and its alias, and brings the first.</summary>
+    /// <summary>Takes two snapshots of the index and its alias, then runs a round of the move from the first snapshot.</summary>
     public async Task BeginAsync()
     {
         var location = $"{TaskDefinitionSpec.ContainerSnapshotPath}/backups/{index}";
@@ -36,11 +39,11 @@ internal sealed class MoveCases(Lab lab, string index)
         await InterruptAndFinishAsync(Round(2), at: "restoring");
         await RequireAsync(index, Second);
 
-        // A runner that dies between its close and its restore leaves this.
+        // Simulate a runner that died after closing the index and before restoring it.
         await lab.SendAsync("POST", $"/{index}/_close");
         await InterruptAndFinishAsync($"{Round(2)} --move-last", at: "restoring");
         await PutAsync(5, "here");
-        await RefusedAsync(lab, $"{Round(2)} --move-last", "this move did not make it or has ended");
+        await RefusedAsync(lab, $"{Round(2)} --move-last", "is not part of an unfinished move from this source");
         await RequireAsync($"{index}-now", $"{Second} 5=here");
 
         await lab.SendAsync("DELETE", $"/{index}");
@@ -51,13 +54,13 @@ internal sealed class MoveCases(Lab lab, string index)
     {
         await BeginAsync();
         await lab.SendAsync("PUT", $"/{index}/_settings", """{"index.blocks.write":false}""");
-        await RefusedAsync(lab, Round(2), "its write block was lifted here");
+        await RefusedAsync(lab, Round(2), "its write block was removed on this cluster");
 
-        // The count stays the same, and the block is back.
+        // Hide the write: keep the document count the same, and add the write block again.
         await PutAsync(3, "here");
         await lab.SendAsync("PUT", $"/{index}/_block/write");
-        await RefusedAsync(lab, $"{Round(2)} --dry-run", "it was written to here");
-        var refused = await RefusedAsync(lab, Round(2), "it was written to here");
+        await RefusedAsync(lab, $"{Round(2)} --dry-run", "it has received writes on this cluster");
+        var refused = await RefusedAsync(lab, Round(2), "it has received writes on this cluster");
         await RefusedAsync(lab, $"MoveIn --move-give-up delete --confirm {Lab.ClusterName}", "writes that only this cluster has");
         await RequireAsync(index, "1=first 2=first 3=here");
         await RequireNothingUnderWayAsync();
@@ -82,7 +85,7 @@ internal sealed class MoveCases(Lab lab, string index)
 
         var restored = await lab.MustAsync($"RestoreData --restore-indices {index}");
         var status = await lab.MustAsync("Status");
-        Require(restored.Output.Contains("between two rounds", StringComparison.Ordinal), $"the restore is silent: {restored.Output}");
+        Require(restored.Output.Contains("during an unfinished MoveIn", StringComparison.Ordinal), $"no warning: {restored.Output}");
         Require(status.Output.Contains($"move under way: {index}", StringComparison.Ordinal), $"Status is silent: {status.Output}");
 
         var keep = PrintedAdvice.AllCommands(restored.Output).First(words => words[0] == "MoveIn");

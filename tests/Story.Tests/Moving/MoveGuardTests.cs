@@ -2,7 +2,7 @@ using Quorum.Testing.Machine;
 
 namespace Quorum.Stories.Moving;
 
-/// <summary>What keeps a round, or a move that is given up, from losing a write on either cluster.</summary>
+/// <summary>Tests the guards that prevent lost writes on either cluster when a round runs or a move is abandoned.</summary>
 public sealed class MoveGuardTests : Story
 {
     private const string Delete = "MoveIn --move-give-up delete", Confirmed = $"--confirm {Lab.ClusterName}";
@@ -36,7 +36,7 @@ public sealed class MoveGuardTests : Story
         await Lab.SendAsync("PUT", "/shop/_block/write");
         Lab.Conditions.BlankShardListings = blankListings;
         await MoveCases.RefusedAsync(Lab, $"{Delete} {Confirmed}", "writes that only this cluster has");
-        await MoveCases.RefusedAsync(Lab, move.Round(2), "Nothing was restored", "it was written to here");
+        await MoveCases.RefusedAsync(Lab, move.Round(2), "Nothing was restored", "it has received writes on this cluster");
 
         await Lab.MustAsync($"MoveIn --move-give-up keep {Confirmed}");
         await Lab.SendAsync("PUT", "/shop/_doc/later?refresh=true", "{}");
@@ -51,7 +51,7 @@ public sealed class MoveGuardTests : Story
         Lab.Conditions.BlankShardListings = int.MaxValue;
 
         await MoveCases.RefusedAsync(Lab, $"{Delete} {Confirmed}", "writes that only this cluster has");
-        await MoveCases.RefusedAsync(Lab, move.Round(2), "a shard of it does not answer here");
+        await MoveCases.RefusedAsync(Lab, move.Round(2), "one of its shards does not respond on this cluster");
     }
 
     [Fact]
@@ -60,8 +60,8 @@ public sealed class MoveGuardTests : Story
         var move = new MoveCases(Lab, "shop");
         await move.BeginAsync();
 
-        await SaysAsync($"{move.Round(1)} --dry-run", "would bring no new documents");
-        await SaysAsync(move.Round(1), "all that move-1 holds has come already");
+        await SaysAsync($"{move.Round(1)} --dry-run", "would restore no new documents");
+        await SaysAsync(move.Round(1), "the selected indices are already up to date with snapshot move-1");
         await SaysAsync($"{move.Round(2)} --move-last", "the old cluster was not compared");
     }
 
@@ -76,7 +76,7 @@ public sealed class MoveGuardTests : Story
         await Lab.Clock.Delay(TimeSpan.FromMinutes(2), Lab.Cancellation);
         await Lab.SendAsync("PUT", "/shop/_doc/here?refresh=true", "{}");
 
-        await SaysAsync(last, "the interrupted last round was proved");
+        await SaysAsync(last, "finished the interrupted last round");
 
         Assert.Equal(4, (int)(await Lab.GetAsync("/shop/_count"))["count"]!);
 
@@ -98,16 +98,19 @@ public sealed class MoveGuardTests : Story
         await old.Client.SendAsync("PUT", "/shop-1", """{"settings":{"number_of_replicas":0},"aliases":{"shop":{}}}""");
         await old.Client.SendAsync("PUT", "/shop-2", $$$"""{"settings":{"number_of_replicas":3,"{{{OldSide.AmazonsSetting}}}":"all"}}""");
         await old.SnapshotAsync("backups", "first");
-        var first = await RoundAsync("", succeeds: true, "shop-1 had no replica", "shop-2 are cut to 2", "so it is taken off shop-2");
+        var first = await RoundAsync(
+            "", succeeds: true, "shop-1 had no replica", "shop-2 are reduced to 2", "so it is removed from shop-2");
         Assert.DoesNotContain("was removed", first, StringComparison.Ordinal);
 
         await old.Client.SendAsync("POST", "/shop-2/_close");
-        await RoundAsync("--dry-run", succeeds: false, "These would stop the last round");
+        await RoundAsync("--dry-run", succeeds: false, "These problems would stop the last round");
         await RoundAsync("--move-last", succeeds: false, "Nothing was restored", "it has been closed");
-        await RoundAsync("--move-except shop-1", succeeds: false, "no open index that is chosen");
+        await RoundAsync(
+            "--move-except shop-1", succeeds: false, "None of the selected indices in snapshot", "is an open index on the old cluster");
         await old.Client.SendAsync("POST", "/shop-2/_open");
 
-        await LastRoundBesideWritesAsync(["shop-1", "shop-3"], succeeds: false, "shop-1: shard 0", "shop-3: the old cluster has made");
+        await LastRoundBesideWritesAsync(
+            ["shop-1", "shop-3"], succeeds: false, "shop-1: shard 0", "shop-3: it was created on the old cluster");
         Assert.Matches("\"index.blocks.write\":\"true\"", await Lab.SendAsync("GET", "/shop-2/_settings?flat_settings=true"));
 
         await old.SnapshotAsync("backups", "last");
@@ -126,7 +129,7 @@ public sealed class MoveGuardTests : Story
 
             void WriteAfterThePlan(string printed)
             {
-                if (writes is [] && printed.Contains("No template", StringComparison.Ordinal))
+                if (writes is [] && printed.Contains("Templates, pipelines", StringComparison.Ordinal))
                     writes.AddRange(indices.Select(index => old.Client.SendAsync("PUT", $"/{index}/_doc/late", "{}")));
             }
         }

@@ -2,7 +2,7 @@ using Quorum.Testing.Machine;
 
 namespace Quorum.Stories.Moving;
 
-/// <summary>Rounds of a move on simulated nodes. Trials play the same cases on real ones.</summary>
+/// <summary>Tests the rounds of a move on simulated nodes. End-to-end tests run the same cases on real nodes.</summary>
 [Trait(Tier.Name, Tier.Ci)]
 public sealed class MoveInTests : Story
 {
@@ -48,7 +48,7 @@ public sealed class MoveInTests : Story
 
         var later = await Lab.MustAsync($"{move.Round(2)} --dry-run");
         var same = await Lab.MustAsync(move.Round(1));
-        await MoveCases.RefusedAsync(Lab, $"{move.Round(2)} --move-indices ofers", "has no index ofers", "it has: offers");
+        await MoveCases.RefusedAsync(Lab, $"{move.Round(2)} --move-indices ofers", "has no index ofers", "You can choose from: offers");
 
         Assert.Contains("update  offers: 2 shards", later.Output, StringComparison.Ordinal);
         Assert.Contains("keep    offers", same.Output, StringComparison.Ordinal);
@@ -67,6 +67,6 @@ public sealed class MoveInTests : Story
         await Lab.SendAsync("DELETE", "/ours");
 
         Assert.Equal("ours", Assert.Single(holders.AsObject()).Key);
-        Assert.Contains("no alias came", last.Output, StringComparison.Ordinal);
+        Assert.Contains("no aliases were restored", last.Output, StringComparison.Ordinal);
     }
 }

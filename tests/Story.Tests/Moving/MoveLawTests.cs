@@ -2,7 +2,9 @@ using Quorum.Stories.Real.Seeds;
 
 namespace Quorum.Stories.Moving;
 
-/// <summary>The laws of a move between two simulated clusters. The trials <c>move-laws-…</c> play them on real nodes.</summary>
+/// <summary>
+/// Checks the properties of a move between two simulated clusters. The end-to-end tests <c>move-laws-…</c> check them on real nodes.
+/// </summary>
 public sealed class MoveLawTests(ITestOutputHelper output) : Story
 {
     private const int Batches = 30, SeedsPerBatch = 10;

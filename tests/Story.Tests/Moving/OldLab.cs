@@ -5,10 +5,10 @@ using Quorum.Stories.Real.Seeds;
 
 namespace Quorum.Stories.Moving;
 
-/// <summary>A second lab in memory that plays the old cluster, with TLS and a login.</summary>
+/// <summary>A second in-memory lab that acts as the old cluster, with TLS and a login.</summary>
 internal sealed class OldLab(Lab own, PlainClient client, Uri node) : OldSide, IAsyncDisposable
 {
-    /// <summary>Simulated nodes of a version without a list of settings take those of any plugin.</summary>
+    /// <summary>The simulator has no list of valid settings for this version, so its nodes accept the settings of any plugin.</summary>
     public const string WithPlugins = "8.15.5";
 
     public override string Address => node.GetLeftPart(UriPartial.Authority);

@@ -4,7 +4,7 @@ using Quorum.Stories.Real.Seeds;
 namespace Quorum.Stories.Moving;
 
 /// <summary>Generates an old cluster's indices and aliases, and what happens to them during a move.</summary>
-/// <param name="stem">Begins every name. The name of an index goes on with one of the <see cref="Parts"/>.</param>
+/// <param name="stem">The prefix of every name. In an index name, it is followed by one of the <see cref="Parts"/>.</param>
 internal sealed class OldLife(PlainClient old, Random random, string stem)
 {
     private const string ClusterSetting = "search.max_buckets";
@@ -14,21 +14,21 @@ internal sealed class OldLife(PlainClient old, Random random, string stem)
     private readonly List<string> _open = [];
     private int _names;
 
-    /// <summary>What has happened, in its order.</summary>
+    /// <summary>The events so far, in chronological order.</summary>
     public List<string> Events { get; } = [];
 
-    /// <summary>The indices whose documents or mappings have changed, since somebody cleared this set.</summary>
+    /// <summary>The indices whose documents or mappings have changed since this set was last cleared.</summary>
     public HashSet<string> Changed { get; } = [];
 
-    /// <summary>Names of things that the old cluster has from the beginning, and that no snapshot brings.</summary>
+    /// <summary>The names of the old cluster's initial settings, definitions and indices that a move does not copy.</summary>
     public List<string> Unmovable { get; } = [];
 
-    /// <summary>Words that the first plan of a part must have, each with the index that it is about.</summary>
+    /// <summary>For each listed index, a phrase that the first plan must print about that index.</summary>
     public List<(string Index, string Words)> Differences { get; } = [];
 
     public IReadOnlyList<string> Open => _open;
 
-    /// <summary>It is on several indices, and one of them takes its writes.</summary>
+    /// <summary>An alias that points to several indices, one of which is its write index.</summary>
     public string Series => $"{stem}series";
 
     private string Reading => $"{stem}reading";
@@ -51,8 +51,8 @@ internal sealed class OldLife(PlainClient old, Random random, string stem)
 
         if (OneIn(3)) await CloseAsync(_open[^1]);
         await MaybeAddRestingAsync("stay read-only", """{"settings":{"index.blocks.write":true}}""");
-        await MaybeAddRestingAsync("are cut to 2", """{"settings":{"number_of_replicas":4}}""");
-        await MaybeAddRestingAsync("boost is ignored", """{"mappings":{"properties":{"title":{"type":"text","boost":3.0}}}}""");
+        await MaybeAddRestingAsync("are reduced to 2", """{"settings":{"number_of_replicas":4}}""");
+        await MaybeAddRestingAsync("ignore a boost", """{"mappings":{"properties":{"title":{"type":"text","boost":3.0}}}}""");
         await MaybeSetClusterAsync();
         await MaybeDefineAsync("", $".{stem}jobs", "{}");
         await MaybeDefineAsync("/_scripts", $"{stem}by-title", """{"script":{"lang":"mustache","source":"{\"size\":1}"}}""");
@@ -65,10 +65,10 @@ internal sealed class OldLife(PlainClient old, Random random, string stem)
 
     public Task AfterTheLastSnapshotAsync() => HappenAsync(OfAdministrators, most: 3);
 
-    /// <summary>The indices have moved, so their writers have left the old cluster.</summary>
+    /// <summary>Stops generating events for indices that have moved, because their writers now use the new cluster.</summary>
     public void Retire(Predicate<string> hasMoved) => _open.RemoveAll(hasMoved);
 
-    /// <summary>It may replace a document by one of the same size, which leaves all counts as they are.</summary>
+    /// <summary>Writes a document. The write may replace a document of the same size, in which case no count changes.</summary>
     public Task WriteAsync(string index)
     {
         var source = $$"""{"n":{{random.Next(10)}},"lines":[{"n":1},{"n":2}]}""";
@@ -88,7 +88,7 @@ internal sealed class OldLife(PlainClient old, Random random, string stem)
         var mappings = JsonNode.Parse("""{"runtime":{"day":{"type":"long"}},"properties":{"lines":{"type":"nested"}}}""");
         await old.SendAsync("PUT", $"/{index}", new JsonObject { ["settings"] = settings, ["mappings"] = mappings });
 
-        // Not every old cluster has the modules for these.
+        // Not every old cluster has the modules that these settings need.
         if (OneIn(3)) await TrySetAsync(index, "index.lifecycle.name", $"{stem}policy");
         if (OneIn(3)) await TrySetAsync(index, OldSide.AmazonsSetting, Series);
 
@@ -97,7 +97,10 @@ internal sealed class OldLife(PlainClient old, Random random, string stem)
         for (var left = random.Next(4); left > 0; left--) await WriteAsync(index);
     }
 
-    /// <summary>Nothing happens to such an index during the move. From 8.0 on, a node refuses a new one with a boost.</summary>
+    /// <summary>
+    /// Sometimes creates an index that stays unchanged during the move. Creation may fail, because Elasticsearch 8.0 and later reject a
+    /// boost in a mapping.
+    /// </summary>
     private async Task MaybeAddRestingAsync(string words, string body)
     {
         var index = NewName(Parts[random.Next(Parts.Length)]);
@@ -174,7 +177,7 @@ internal sealed class OldLife(PlainClient old, Random random, string stem)
         await CreateAsync(index);
     }
 
-    /// <summary>A reindex ends in this way.</summary>
+    /// <summary>Replaces an index with an alias of the same name, as users do after a reindex.</summary>
     private async Task ReplaceByAliasAsync(string index)
     {
         await CreateAsync(NewName(PartOf(index)));
@@ -196,7 +199,7 @@ internal sealed class OldLife(PlainClient old, Random random, string stem)
         await AliasAsync([.. readers, Add(index, Series, """{"is_write_index":true}""")]);
     }
 
-    /// <summary>Nobody swaps an alias whose applications have left the old cluster.</summary>
+    /// <summary>Points the alias to another index, unless its applications have already left the old cluster.</summary>
     private async Task SwapAliasAsync(string index)
     {
         var holders = await HoldersAsync(Current);
@@ -236,7 +239,7 @@ internal sealed class OldLife(PlainClient old, Random random, string stem)
         return old.SendAsync(method, $"/{index}{path}", body);
     }
 
-    /// <summary>Each part keeps an index, so that there is something to move.</summary>
+    /// <summary>Removes an index from the list of open indices, unless that would leave its part of the move empty.</summary>
     private bool TryTakeAway(string index) => _open.Count(other => PartOf(other) == PartOf(index)) > 1 && _open.Remove(index);
 
     private string NewName(string part) => $"{stem}{part}-{++_names:00}";

@@ -2,7 +2,7 @@ using Quorum.Stories.Real.Seeds;
 
 namespace Quorum.Stories.Moving;
 
-/// <summary>A cluster that data leaves. The lab's nodes can read its snapshots.</summary>
+/// <summary>The source cluster of a move. The lab's nodes can read its snapshots.</summary>
 internal abstract class OldSide
 {
     public const string Bucket = "old-backups";
@@ -14,13 +14,13 @@ internal abstract class OldSide
 
     public abstract PlainClient Client { get; }
 
-    /// <summary>Has the variables with its login.</summary>
+    /// <summary>The environment variables with the old cluster's credentials.</summary>
     public RunWatch Login { get; } = new();
 
-    /// <summary>Where its nodes see <see cref="Bucket"/>.</summary>
+    /// <summary>The path of <see cref="Bucket"/> on the old cluster's nodes.</summary>
     protected abstract string BucketPath { get; }
 
-    /// <returns>What <c>--move-from</c> needs to find the repository.</returns>
+    /// <returns>The value of <c>--move-from</c> for the repository.</returns>
     public async Task<string> AddRepositoryAsync(string name)
     {
         var location = $"{BucketPath}/prod/{name}";

@@ -4,8 +4,10 @@ using static Quorum.Testing.PromiseBrokenException;
 
 namespace Quorum.Stories.Moving;
 
-/// <summary>The first law of a move: under every name, a client finds the same here as on the old cluster.</summary>
-/// <param name="stem">Begins every name that is compared.</param>
+/// <summary>
+/// Checks the first property of a move: every index and alias returns the same results on the new cluster as on the old cluster.
+/// </summary>
+/// <param name="stem">The prefix of the names to compare.</param>
 internal sealed class SameAnswers(PlainClient old, PlainClient here, string stem)
 {
     /// <summary>These settings depend on the cluster and its nodes.</summary>
@@ -19,11 +21,12 @@ internal sealed class SameAnswers(PlainClient old, PlainClient here, string stem
     public async Task<JsonObject> IndicesAsync(PlainClient cluster) =>
         (await cluster.GetAsync($"/{stem}*?flat_settings=true&expand_wildcards=all")).AsObject();
 
-    /// <summary>Compares the indices that have moved, and each alias that is on one of them.</summary>
+    /// <summary>Compares the indices that have moved, and each alias that points to one of them.</summary>
     /// <param name="writesElsewhere">
-    /// Takes an alias and its moved indices. It is true for an alias of an earlier move whose other write index the plan has named.
+    /// Takes an alias and its moved indices. Returns true if an earlier move created the alias and the plan has reported that its write
+    /// index differs.
     /// </param>
-    /// <returns>The number of names.</returns>
+    /// <returns>The number of indices and aliases that were compared.</returns>
     public async Task<int> RequireAsync(Predicate<string> hasMoved, Func<string, IEnumerable<string>, bool>? writesElsewhere = null)
     {
         var theirs = await IndicesAsync(old);
@@ -65,7 +68,9 @@ internal sealed class SameAnswers(PlainClient old, PlainClient here, string stem
         await RequireSameTargetAsync(name, _ => true);
     }
 
-    /// <summary>A write whose index is not here must be refused.</summary>
+    /// <summary>
+    /// Asserts that a write reaches the same index on both clusters. If that index has not moved, the new cluster must reject the write.
+    /// </summary>
     private async Task RequireSameTargetAsync(string name, Predicate<string> isHere)
     {
         var path = $"/{name}/_doc/probe-{++_probes}";

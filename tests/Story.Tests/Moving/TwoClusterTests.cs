@@ -4,7 +4,7 @@ using Quorum.Testing.Machine;
 
 namespace Quorum.Stories.Moving;
 
-/// <summary>Moves with the old cluster's address, in cases that need a person's decision or a second look.</summary>
+/// <summary>Tests moves with <c>--move-old-cluster</c>, in cases that need a user's decision or an additional check.</summary>
 [Trait(Tier.Name, Tier.Ci)]
 public sealed class TwoClusterTests : IAsyncLifetime
 {
@@ -48,7 +48,9 @@ public sealed class TwoClusterTests : IAsyncLifetime
         }
     }
 
-    /// <summary>The law of interruptions has only one cluster, so it lacks the writes that need the old one.</summary>
+    /// <summary>
+    /// The general interruption tests use only one cluster, so they do not cover the writes that depend on the old cluster.
+    /// </summary>
     [Fact]
     public async Task LastRound_KilledAtEachWrite_IsFinishedWithTheOldAnswers()
     {
@@ -102,7 +104,8 @@ public sealed class TwoClusterTests : IAsyncLifetime
         await Old.SendAsync("PUT", "/shop-1", """{"aliases":{"Shop":{}}}""");
         await _lab.SendAsync("PUT", "/ours", """{"aliases":{"Shop":{}}}""");
 
-        var refused = await RefusedAsync("--dry-run", "Shop: this alias of the old cluster is in use here, on ours", "--move-except shop");
+        var refused = await RefusedAsync(
+            "--dry-run", "Shop: this alias of the old cluster already exists here, and points to ours", "--move-except shop");
         if (way == 0) await _lab.MustAsync([.. PrintedAdvice.AllCommands(refused.Output)[0], .. Confirmed.Split(' ')]);
         await RoundAsync(way == 0 ? "--move-last" : "--move-last --move-except shop");
 
@@ -136,7 +139,7 @@ public sealed class TwoClusterTests : IAsyncLifetime
 
         var next = await RoundAsync("--move-last --move-indices shop");
 
-        Assert.Equal(movesBeforeTheRollover, next.Output.Contains("the alias log has another write index here"));
+        Assert.Equal(movesBeforeTheRollover, next.Output.Contains("the alias log has a different write index here"));
     }
 
     [Fact]
@@ -151,7 +154,7 @@ public sealed class TwoClusterTests : IAsyncLifetime
         _old.Login.Variables[OldLogin.User] = "mover";
         _old.Login.Variables[OldLogin.Password] = "a-long-password";
 
-        await RefusedAsync("--move-last", "wages: the login may not see it", "synonym sets were not compared");
+        await RefusedAsync("--move-last", "wages: the old cluster's login has no permission to see it", "synonym sets were not compared");
 
         Assert.Equal(1, (int)(await _lab.GetAsync("/wages/_count"))["count"]!);
     }
@@ -165,14 +168,17 @@ public sealed class TwoClusterTests : IAsyncLifetime
         await Old.SendAsync("DELETE", "/_snapshot/backups/move-1");
 
         await RoundAsync();
-        await RefusedAsync("--dry-run", "wages: only its copy here is left", "MoveIn --move-give-up keep --move-indices wages");
+        await RefusedAsync(
+            "--dry-run",
+            "wages: it is no longer on the old cluster or in any of its snapshots, so this cluster has the only copy",
+            "MoveIn --move-give-up keep --move-indices wages");
         await _lab.MustAsync($"MoveIn --move-give-up keep --move-indices wages {Confirmed}");
         await RoundAsync("--move-last");
 
         Assert.Equal(1, (int)(await _lab.GetAsync("/wages/_count"))["count"]!);
     }
 
-    /// <summary>Earlier releases wrote marks without the size, and left archived settings in place.</summary>
+    /// <summary>Earlier releases marked a copied index without recording its size, and left archived settings in place.</summary>
     [Fact]
     public async Task Move_ThatAnEarlierReleaseBegan_GoesOn()
     {

@@ -5,7 +5,7 @@ using Quorum.Stories.Stack.Company;
 
 namespace Quorum.Stories.Outages;
 
-/// <summary>What the load balancer and Kibana do when a zone is exchanged, and when the former one is deleted.</summary>
+/// <summary>Tests the load balancer and Kibana when a zone is replaced, and when the previous zone's resources are deleted.</summary>
 public sealed class FormerZoneTests : CompanyStory
 {
     private const string DeleteZone = "Deploy --allow es-c1-data", Endpoint = "urn:shop", Principal = "arn:aws:iam::222222222222:root";

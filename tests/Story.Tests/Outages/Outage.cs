@@ -1,10 +1,10 @@
 namespace Quorum.Stories.Outages;
 
-/// <summary>One way in which AWS fails a slot.</summary>
-/// <param name="Problem">The name that <c>Status</c> must give it.</param>
+/// <summary>One kind of AWS failure that affects a slot.</summary>
+/// <param name="Problem">The problem name that <c>Status</c> must report.</param>
 internal sealed record Outage(string Name, string Problem, Action<StruckSlot> Begin, Action<StruckSlot> End)
 {
-    /// <summary>More than a task gets on the lab's instance type, and less than on the next size.</summary>
+    /// <summary>More memory than a task gets on the lab's instance type, but less than it gets on the next larger type.</summary>
     private const int NeededMiB = 10_000;
 
     public static IReadOnlyList<Outage> All { get; } =
@@ -17,7 +17,7 @@ internal sealed record Outage(string Name, string Problem, Action<StruckSlot> Be
             slot => slot.Inventory.ClosedZones.Clear()) with
         {
             IsOfAZone = true,
-            InVain = ["expects the zone back"],
+            InVain = ["expects the zone to recover"],
         },
         new("hung-instance", "instance-impaired", slot => Hang(slot, true), slot => Hang(slot, false)),
         Held("held-volume", yieldsToForce: true),
@@ -52,16 +52,16 @@ internal sealed record Outage(string Name, string Problem, Action<StruckSlot> Be
 
     public bool IsOfAZone { get; init; }
 
-    /// <summary>Nothing but waiting helps.</summary>
+    /// <summary>Whether the outage is always temporary, and waiting is the only fix.</summary>
     public bool AlwaysPasses { get; init; }
 
-    /// <summary>If it lasts, the slot needs another volume.</summary>
+    /// <summary>Whether the slot needs a new volume if the outage is permanent.</summary>
     public bool LosesVolume { get; init; }
 
-    /// <summary>A roll cannot tell it from a fault of the new revision, so it applies nothing.</summary>
+    /// <summary>Whether the outage looks like a faulty new revision, in which case the deployment applies nothing.</summary>
     public bool MayBeTheCommits { get; init; }
 
-    /// <summary>If it lasts, advice with these words does not help, and the next line is followed.</summary>
+    /// <summary>Phrases of advice that does not help in a permanent outage. The test follows the next line of advice instead.</summary>
     public string[] InVain { get; init; } = [];
 
     public static Outage Named(string name) => All.Single(outage => outage.Name == name);
@@ -79,7 +79,7 @@ internal sealed record Outage(string Name, string Problem, Action<StruckSlot> Be
     private static Outage OfABoot(string name, Func<StruckSlot, Func<LocalCloud.Resources.InventoryInstance, string?>> why) =>
         OfTheNextInstance(name, "boot-failed", slot => slot.Troubles.Boots[slot.Name] = why(slot), slot => slot.Troubles.Boots.Clear());
 
-    /// <summary>Only the next instance fails, but at each try.</summary>
+    /// <summary>Makes every start-up attempt of the next instance fail. Later instances start normally.</summary>
     private static Func<LocalCloud.Resources.InventoryInstance, string?> FailsOnce(StruckSlot slot)
     {
         string? first = null;

@@ -8,8 +8,8 @@ using Quorum.Stories.Stack;
 namespace Quorum.Stories.Outages;
 
 /// <summary>
-/// The laws of a day on which AWS fails. <c>Status</c> names the first broken link. A login ends although the roll is held up.
-/// Printed commands lead back to three whole zones, and keep each volume.
+/// Checks these properties during an AWS outage: <c>Status</c> reports the root cause. A removed login is disabled even though the roll is
+/// blocked. The printed commands restore three complete zones and keep every volume.
 /// </summary>
 public sealed class OutageLawTests
 {
@@ -76,7 +76,7 @@ public sealed class OutageLawTests
         }
     }
 
-    /// <summary>The commit ends a login, and restarts every node.</summary>
+    /// <summary>Deploys a change that removes a login and restarts every node, and asserts that the outage makes it fail.</summary>
     private static async Task DeployInVainAsync(Lab lab, Outage outage, List<StruckSlot> slots, bool inARoll)
     {
         await File.WriteAllTextAsync(lab.At(Users), Staying);
@@ -99,7 +99,9 @@ public sealed class OutageLawTests
         }
     }
 
-    /// <summary>A console tells of a fault until the start-up script has tried again.</summary>
+    /// <summary>
+    /// Ends the outage and waits, because an instance's console output shows the failure until the start-up script retries.
+    /// </summary>
     private static Task EndAsync(Lab lab, Outage outage, List<StruckSlot> slots)
     {
         slots.ForEach(slot => slot.Do(outage.End));

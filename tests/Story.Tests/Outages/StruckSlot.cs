@@ -23,7 +23,7 @@ internal sealed class StruckSlot(Lab lab, string name)
 
     public DateTimeOffset Now => lab.Clock.Now;
 
-    /// <summary>Changes the world, and lets each group without an instance try again.</summary>
+    /// <summary>Changes the embedded AWS, then lets each Auto Scaling group without an instance retry its launch.</summary>
     public void Do(Action<StruckSlot> change) => _world.Do(() =>
     {
         change(this);

@@ -3,7 +3,7 @@ using Quorum.Foundation;
 
 namespace Quorum.Stories.Outages;
 
-/// <summary>The commands that lead out of a bad day on AWS, each by itself.</summary>
+/// <summary>Tests the individual commands that recover a cluster from an AWS outage.</summary>
 public sealed class WayOutTests : Story
 {
     private const string GiveUpVolume = "WipeSlot --slot-to-wipe es-c1 --new-volume";
@@ -17,7 +17,7 @@ public sealed class WayOutTests : Story
     [InlineData("autoscaling", true, "green")]
     [InlineData("logs", true, "green")]
     [InlineData("ecr", true, "green")]
-    [InlineData("ssm", false, "tasks: each slot has one")]
+    [InlineData("ssm", false, "tasks: running in every slot")]
     public async Task Status_WhileAServiceIsDown_ShowsWhatItCouldRead(string service, bool succeeds, string shown)
     {
         Lab.Conditions.Down.Add(service);
@@ -36,7 +36,7 @@ public sealed class WayOutTests : Story
 
         var status = await Lab.MustAsync("Status");
 
-        Assert.Contains("es-c1 not in the cluster, and ECS cannot say why", status.Output);
+        Assert.Contains("the cluster is missing es-c1, and ECS cannot be queried for the reason", status.Output);
     }
 
     [Fact]
@@ -47,13 +47,13 @@ public sealed class WayOutTests : Story
         var afterOne = await Lab.TasksAsync();
         Assert.StartsWith("service:es-b1 ", Assert.Single(before.Except(afterOne)));
 
-        Assert.False((await Lab.RunAsync("Restart", interruptAt: "back, recovered")).Succeeded);
+        Assert.False((await Lab.RunAsync("Restart", interruptAt: "rejoined and recovered")).Succeeded);
         await Lab.MustAsync("Restart");
         var afterAll = await Lab.TasksAsync();
         Assert.Empty(afterOne.Intersect(afterAll));
         Assert.Equal(1 + 3, (await Lab.EndedAsync()).Count(task => task.Group.StartsWith("service:", StringComparison.Ordinal)));
 
-        Assert.Contains("no roll to take back", (await Lab.RunAsync("Rollback")).Output);
+        Assert.Contains("There is nothing to roll back", (await Lab.RunAsync("Rollback")).Output);
         await Lab.MustAsync("Deploy");
         Assert.Equal(afterAll, await Lab.TasksAsync());
     }
@@ -167,7 +167,7 @@ public sealed class WayOutTests : Story
 
         Lab.PutOption("zoneLetters", "a,e,d");
         Assert.False((await Lab.RunAsync("ProvisionInfra --allow es-c1-data+es-b1-data")).Succeeded);
-        Assert.Contains("addresses for one former zone", Lab.Printed);
+        Assert.Contains("addresses to keep only one undeclared zone", Lab.Printed);
 
         Lab.PutOption("zoneLetters", "a,b,d");
         await Lab.MustAsync("Deploy --allow es-c1-data");
@@ -187,7 +187,7 @@ public sealed class WayOutTests : Story
 
         var held = await Assert.ThrowsAnyAsync<StageException>(() => Lab.DeployAsync());
 
-        Assert.Matches("this was applied without the roll: .*user ann", held.Message);
-        Assert.Matches("this waits for the roll: .*setting.of.a.later.version", held.Message);
+        Assert.Matches("These changes from cluster/ were applied without the roll: .*user ann", held.Message);
+        Assert.Matches("These changes from cluster/ wait for the roll: .*setting.of.a.later.version", held.Message);
     }
 }

@@ -15,10 +15,10 @@ using Quorum.Stories.Snapshots;
 
 namespace Quorum.Stories.Real;
 
-/// <summary>Every trial with its cluster, in the order in which they are played.</summary>
+/// <summary>Every end-to-end test with its cluster, in execution order.</summary>
 internal static class AllTrials
 {
-    /// <summary><c>.ci/run</c> has the time for these, on one cluster. All others are scheduled.</summary>
+    /// <summary>The tests that fit into <c>.ci/run</c>, on one cluster. All other tests run in the scheduled tier.</summary>
     public static readonly string[] OfCi =
     [
         "first-deployment-small", "small-deploy", "shell-connection", "cluster-folder",
@@ -27,7 +27,9 @@ internal static class AllTrials
 
     private const string SeedPrefix = "restore-seed-";
 
-    /// <summary>What <c>TestContainers</c> was asked for. It gives the seeds, and the days' order and version.</summary>
+    /// <summary>
+    /// The names passed to <c>TestContainers</c>. They select the seeds, and the order and Elasticsearch version of the failure scenarios.
+    /// </summary>
     private static readonly string[] Named = Environment.GetEnvironmentVariable("QUORUM_NAMED_TRIALS")?.Split('+') ?? [];
 
     public static List<RealTrial> InOrder { get; } =
@@ -42,7 +44,7 @@ internal static class AllTrials
         .. On(Nodes(6).With(("InfraOptions", "loadBalancer=true")), BalancerTests.All),
         .. On(Nodes(3), CertificateTrials.All),
         .. On(Nodes(3).With(("InfraOptions", BackedUp.Options)), LostRegionTests.Trials),
-        // The client for .NET that we can get speaks only to 9.x.
+        // The .NET client that is available to us supports only Elasticsearch 9.x.
         .. On(Nodes(3, Lab.NextMajor), RotationTrials.All),
         .. On(Nodes(3).With(("InfraOptions", "loadBalancer=true")),
         [
@@ -72,7 +74,7 @@ internal static class AllTrials
             ApplicationTests.Samples,
             .. ApiKeyTests.Trials,
             .. RoleTests.All,
-            // They compare the first 100 hits of all indices, so they must come before the restores' many documents.
+            // The parity tests compare the first 100 hits of all indices, so they must run before the restore tests add many documents.
             ParityTests.Share,
             ParityTests.SameAnswers,
             RestoreTests.Short,
@@ -88,14 +90,14 @@ internal static class AllTrials
 
     public static RealTrial Find(string name) => InOrder.Single(trial => trial.Name == name);
 
-    // 8.17.2 came out before the last 7.17 and 8.16, which the upgrades start from: there are no other images.
+    // The upgrades start from 7.17 and 8.16 patches that were released after 8.17.2, because no other images are available.
     // The only image of 9.x has a known problem, in a feature that no test uses.
     private static Shape Nodes(int count, string version = Lab.UsualVersion) => Shape.Empty.With(
         ("SlotsPerZone", $"{count / 3}"),
         ("ElasticsearchVersion", version),
         ("AllowVersions", "released-earlier+time-series-divergence-9.5"));
 
-    /// <param name="trials">The first of them deploys the cluster.</param>
+    /// <param name="trials">The tests to run. The first test deploys the cluster.</param>
     private static IEnumerable<RealTrial> On(Shape shape, IReadOnlyList<RealTrial> trials)
     {
         var first = trials[0] with { Cluster = trials[0].Name, Shape = shape };

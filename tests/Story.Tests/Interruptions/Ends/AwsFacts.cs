@@ -11,16 +11,18 @@ using Quorum.Roll;
 
 namespace Quorum.Stories.Interruptions.Ends;
 
-/// <summary>The parameters, resources, services and revisions.</summary>
+/// <summary>Collects the final state in AWS: SSM parameters, resources, ECS services and task definition revisions.</summary>
 internal sealed partial class AwsFacts(Lab lab, Origin origin, Facts facts)
 {
-    /// <summary>A record that lists nothing is as good as none.</summary>
+    /// <summary>A record that contains an empty list is treated as absent.</summary>
     private const string EmptyList = "[]";
 
-    /// <summary>The next command acts on these fields of the roll's record. The others only tell how it went.</summary>
+    /// <summary>The fields of the roll record that affect the next command. The other fields only describe the roll's history.</summary>
     private static readonly string[] RollFields = ["end", "back", "open", "allocation"];
 
-    /// <summary>Each service's revision, and earlier ones that differ from it only by a restart. No rollback leads to them.</summary>
+    /// <summary>
+    /// Each service's current revision, plus earlier revisions that differ from it only by a restart. None of them is a rollback target.
+    /// </summary>
     private readonly HashSet<(string Slot, string Number)> _present = [];
 
     public async Task AddAsync(Dictionary<string, string> parameters)
@@ -56,7 +58,7 @@ internal sealed partial class AwsFacts(Lab lab, Origin origin, Facts facts)
     {
         foreach (var field in RollFields) facts.Add($"'{field}' of the last roll", $"{record[field]?.ToJsonString()}");
 
-        // A rollback takes a slot back that the roll has touched, or that it found on an unproven revision: "1<2".
+        // A rollback reverts a slot if the roll touched it, or found it on an unverified revision (recorded as "1<2").
         var touched = record["touched"]!.AsArray().SelectMany(set => $"{set}".Split(' ')).ToList();
         foreach (var (slot, previous) in record["previous"]!.AsObject())
         {
@@ -107,7 +109,9 @@ internal sealed partial class AwsFacts(Lab lab, Origin origin, Facts facts)
         }
     }
 
-    /// <summary>A second run may register a revision again, so its content counts and not its number.</summary>
+    /// <summary>
+    /// Describes a revision by its content instead of its number, because a second run may register the same content again.
+    /// </summary>
     private static async Task<string> RevisionAsync(EcsClusterReader ecs, string arn)
     {
         var container = (await ecs.DefinitionAsync(arn, CancellationToken.None))!.ContainerDefinitions[0];
@@ -116,11 +120,13 @@ internal sealed partial class AwsFacts(Lab lab, Origin origin, Facts facts)
         return $"image {container.Image[^8..]} with settings {Facts.Digest(variables.Concat(secrets))}";
     }
 
-    /// <summary>These parameters tell how the work went, and so they differ after an interruption.</summary>
+    /// <summary>Matches the parameters that record the course of a run, which are expected to differ after an interruption.</summary>
     [GeneratedRegex("/roll/(lock|last-drain|curl|stack|history/.*)$")]
     private static partial Regex Diary { get; }
 
-    /// <summary>A roll's id has the time at which it began, and the history also lists the interrupted run.</summary>
+    /// <summary>
+    /// Matches the fields that differ after an interruption: the roll's id, which contains its start time, and the history.
+    /// </summary>
     [GeneratedRegex(@",""roll"":""[^""]*""|,""history"":\{[^}]*\}")]
     private static partial Regex RollId { get; }
 

@@ -2,10 +2,10 @@ using System.Text.Json.Nodes;
 
 namespace Quorum.Stories.Interruptions.Ends;
 
-/// <summary>What Elasticsearch holds: nodes, users, definitions, settings, indices and their documents.</summary>
+/// <summary>Collects the final state in Elasticsearch: nodes, users, definitions, settings, indices and documents.</summary>
 internal sealed class ClusterFacts(Nodes nodes, Origin origin, Facts facts)
 {
-    /// <summary>Each member of these answers is a fact.</summary>
+    /// <summary>The APIs to query. Each top-level field of a response is compared separately.</summary>
     private static readonly string[] Listings =
     [
         "/_cluster/health?filter_path=status,number_of_nodes,unassigned_shards",
@@ -25,13 +25,13 @@ internal sealed class ClusterFacts(Nodes nodes, Origin origin, Facts facts)
         "/_data_stream?filter_path=data_streams.name",
     ];
 
-    /// <summary>Elasticsearch makes these settings up for each index.</summary>
+    /// <summary>Settings that Elasticsearch generates for each index.</summary>
     private static readonly string[] MadeUp = ["index.uuid", "index.history.uuid", "index.creation_date"];
 
     /// <summary>Returns the ids of the nodes, certificates and snapshots.</summary>
     public static async Task<List<string>> IdsAsync(Nodes nodes)
     {
-        // One node of three has no master, and cannot answer.
+        // A single node of three cannot elect a master, so it cannot serve these requests.
         if (nodes.Addresses.Count < 2) return [];
 
         List<string> ids = [.. (await NodeIdsAsync(nodes)).Values, .. (await SnapshotsAsync(nodes)).Keys];
@@ -74,14 +74,14 @@ internal sealed class ClusterFacts(Nodes nodes, Origin origin, Facts facts)
         return starts;
     }
 
-    /// <summary>A second run may take its snapshot again, and that harms nobody. So only their kinds count.</summary>
+    /// <summary>Records only the kinds of new snapshots, because a second run may harmlessly repeat a snapshot.</summary>
     private async Task AddSnapshotsAsync()
     {
         var processes = (await nodes.GetAsync("/_nodes?filter_path=nodes.*.jvm.start_time_in_millis"))["nodes"]!.AsObject();
         var firstStart = processes.Min(node => (long)node.Value!["jvm"]!["start_time_in_millis"]!);
         foreach (var (name, start) in (await SnapshotsAsync(nodes)).ExceptBy(origin.Ids, snapshot => snapshot.Key))
         {
-            // A first snapshot is due only while there is no other, so any other can stand for it.
+            // Quorum takes the "first" snapshot only if no snapshot exists, so any other kind is accepted instead.
             var kind = name.Split('-')[1];
             facts.Add("a new snapshot", "there");
             if (kind != "first") facts.Add($"a new snapshot quorum-{kind}-*", "there");

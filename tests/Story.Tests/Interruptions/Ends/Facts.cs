@@ -3,7 +3,7 @@ using System.Text;
 
 namespace Quorum.Stories.Interruptions.Ends;
 
-/// <summary>How a run has ended, as values by name. Two runs that end alike have the same facts.</summary>
+/// <summary>The final state after a run, as named values. Two runs with equivalent results have the same values.</summary>
 internal sealed class Facts
 {
     private const string Absent = "not there";
@@ -32,7 +32,7 @@ internal sealed class Facts
         return facts;
     }
 
-    /// <summary>Stands for a text that is too long to be shown.</summary>
+    /// <summary>Returns a short hash of text that is too long to show.</summary>
     public static string Digest(IEnumerable<string> lines)
     {
         var text = string.Join('\n', lines.Order(StringComparer.Ordinal));
@@ -43,7 +43,7 @@ internal sealed class Facts
 
     public bool Has(string name) => _values.ContainsKey(name);
 
-    /// <param name="orInstancesOf">Each instance may also be as it is here.</param>
+    /// <param name="orInstancesOf">An alternative state that each instance is also allowed to match.</param>
     public List<string> DifferencesFrom(Facts whole, Facts? orInstancesOf = null) =>
     [
         .. _values.Keys.Union(whole._values.Keys)

@@ -1,6 +1,6 @@
 namespace Quorum.Stories.Interruptions.Ends;
 
-/// <summary>Whether the nodes accept each password and key that SSM has, and each that it had before.</summary>
+/// <summary>Records whether the nodes accept each current and previous password and API key from SSM.</summary>
 internal sealed class LoginFacts(Nodes nodes, Facts facts)
 {
     public async Task AddAsync(IReadOnlyDictionary<string, string> before, IReadOnlyDictionary<string, string> now)
@@ -18,7 +18,7 @@ internal sealed class LoginFacts(Nodes nodes, Facts facts)
         facts.Add(secret, $"accepted by {await nodes.CountAcceptingAsync(authorization)} nodes");
     }
 
-    /// <returns>Null for a parameter that is no login.</returns>
+    /// <returns>The Authorization header, or null if the parameter does not contain credentials.</returns>
     private string? Authorization(string name, string value)
     {
         if (name == nodes.Names.ElasticPassword) return Nodes.Basic($"elastic:{value}");

@@ -7,7 +7,7 @@ using Quorum.Secrets;
 
 namespace Quorum.Stories.Interruptions.Ends;
 
-/// <summary>Asks the running nodes as <c>elastic</c>. It uses no client of the code that it judges.</summary>
+/// <summary>Queries the running nodes as the user <c>elastic</c>, without using the client code under test.</summary>
 internal sealed class Nodes : IDisposable
 {
     private readonly HttpClient _http;
@@ -29,12 +29,12 @@ internal sealed class Nodes : IDisposable
 
     public SecretNames Names { get; }
 
-    /// <summary>By slot.</summary>
+    /// <summary>The nodes' addresses, by slot name.</summary>
     public Dictionary<string, string> Addresses { get; }
 
     public static string Basic(string login) => $"Basic {Convert.ToBase64String(Encoding.UTF8.GetBytes(login))}";
 
-    /// <exception cref="HttpRequestException">The node does not answer, or answers with an error.</exception>
+    /// <exception cref="HttpRequestException">The node does not respond, or returns an error.</exception>
     public async Task<JsonNode> GetAsync(string path, string? slot = null)
     {
         using var answer = await SendAsync(slot ?? Addresses.Keys.First(), path, _elastic);
@@ -44,7 +44,7 @@ internal sealed class Nodes : IDisposable
         return JsonNode.Parse(text)!;
     }
 
-    /// <summary>Returns how many of the nodes let this login in.</summary>
+    /// <summary>Returns how many of the nodes accept these credentials.</summary>
     public async Task<int> CountAcceptingAsync(string authorization)
     {
         var accepting = 0;

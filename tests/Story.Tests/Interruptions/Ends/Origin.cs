@@ -4,10 +4,9 @@ using Quorum.LocalCloud.Ssm;
 namespace Quorum.Stories.Interruptions.Ends;
 
 /// <summary>
-/// What was there before the command. New secrets and ids differ from run to run, so the facts say only whether one is
-/// as before.
+/// The state before the command. New secrets and ids differ from run to run, so the tests compare only whether each has changed.
 /// </summary>
-/// <param name="Ids">Of instances, nodes, certificates and snapshots.</param>
+/// <param name="Ids">The ids of instances, nodes, certificates and snapshots.</param>
 internal sealed record Origin(IReadOnlyDictionary<string, string> Parameters, IReadOnlySet<string> Ids)
 {
     public static async Task<Origin> ReadAsync(Lab lab)

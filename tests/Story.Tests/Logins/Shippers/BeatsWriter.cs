@@ -6,8 +6,8 @@ using Quorum.Foundation;
 namespace Quorum.Stories.Logins.Shippers;
 
 /// <summary>
-/// Ships lines by the rule of Beats: a failed request is sent again, and so is a line that got 429 or 5xx. Any other
-/// refused line is dropped. Logstash drops only some of those.
+/// Ships log lines with the retry behaviour of Beats. It retries failed requests and lines that got 429 or 5xx, and drops any other
+/// rejected line. Logstash drops fewer lines than this.
 /// </summary>
 internal sealed class BeatsWriter(Lab lab, string target)
 {
@@ -24,15 +24,15 @@ internal sealed class BeatsWriter(Lab lab, string target)
 
     public List<(string Index, string Id)> Taken { get; } = [];
 
-    /// <summary>The status of each line that it has given up.</summary>
+    /// <summary>The HTTP status of each dropped line.</summary>
     public List<int> Dropped { get; } = [];
 
     public void Start() => _writing = WriteAsync();
 
-    /// <summary>Ends its pause. In virtual time, a command can do many steps between two batches.</summary>
+    /// <summary>Triggers the next batch now. In virtual time, a command could otherwise run many steps between two batches.</summary>
     public void Nudge() => _nudges.Writer.TryWrite(true);
 
-    /// <summary>Returns when every line is taken or dropped.</summary>
+    /// <summary>Stops the writer, and waits until every line is accepted or dropped.</summary>
     public Task StopAsync()
     {
         _isOver = true;
@@ -59,7 +59,7 @@ internal sealed class BeatsWriter(Lab lab, string target)
         var status = (int)item["status"]!;
         if (status is 429 or >= 500) return;
 
-        // A conflict means that the line arrived before, and its answer was lost.
+        // A 409 means that an earlier attempt stored the line, but its response was lost.
         _unsent.Remove($"{item["_id"]}");
         if (status is 201 or 409) Taken.Add(($"{item["_index"]}", $"{item["_id"]}"));
         else Dropped.Add(status);
@@ -82,7 +82,7 @@ internal sealed class BeatsWriter(Lab lab, string target)
         }
         catch (Exception failed) when (failed is HttpRequestException or IOException or StageException)
         {
-            // The node, the CA or the password may be another one by now.
+            // Reconnect, because the node, the CA or the password may have changed.
             _http?.Dispose();
             _http = null;
             return [];

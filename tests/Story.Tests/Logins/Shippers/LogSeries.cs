@@ -3,14 +3,14 @@ using Quorum.Stories.Real.Seeds;
 
 namespace Quorum.Stories.Logins.Shippers;
 
-/// <summary>Logs without replicas, behind one of the kinds of names that shippers write to.</summary>
+/// <summary>Log indices without replicas, which shippers address by an index name, an alias or a data stream.</summary>
 internal sealed class LogSeries(Lab lab, string name, Naming naming = Naming.DataStream)
 {
     public const int LinesInAnIndex = 30;
 
     public string Restore => $"RestoreData --restore-indices {name}* --confirm {Lab.ClusterName}";
 
-    /// <param name="shards">With one, a lost volume takes the whole index.</param>
+    /// <param name="shards">The number of shards. With a single shard, losing one volume loses the entire index.</param>
     /// <param name="more">Further parts of the template.</param>
     /// <returns>The write index.</returns>
     public async Task<string> BeginAsync(int shards, string more = "{}")

@@ -3,7 +3,9 @@ using Quorum.Stories.Real.Seeds;
 
 namespace Quorum.Stories.Logins.Shippers;
 
-/// <summary>Logs that come back stay, and take changes. Some of these stories are also trials.</summary>
+/// <summary>
+/// Restored logs are not deleted by their retention, and accept changes. Some of these scenarios also run as end-to-end tests.
+/// </summary>
 public sealed class RestoredLogsTests : Story
 {
     private const string Origin = "index.lifecycle.origination_date";
@@ -103,7 +105,10 @@ public sealed class RestoredLogsTests : Story
         await Lab.SendAsync("DELETE", $"/{name}");
     }
 
-    /// <summary>A restore archives a setting that the nodes do not know, as it does with those of Amazon's service.</summary>
+    /// <summary>
+    /// Gives an index an archived setting. A restore archives settings that the nodes do not know, such as those of Amazon OpenSearch
+    /// Service.
+    /// </summary>
     private async Task ArchiveASettingAsync(string index)
     {
         var snapshot = $"/_snapshot/quorum/of-{index}";

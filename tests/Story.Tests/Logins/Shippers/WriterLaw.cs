@@ -6,21 +6,23 @@ using static Quorum.Testing.PromiseBrokenException;
 namespace Quorum.Stories.Logins.Shippers;
 
 /// <summary>
-/// No command of ours makes a writer lose what it would have kept without us. Each name of the cluster that takes writes
-/// gets a shipper, unless the command's plan says to stop it.
+/// Property: no Quorum command causes a log shipper to lose data. The test runs a shipper for each writable index, alias and data stream,
+/// unless the command's plan says to stop that shipper.
 /// </summary>
 internal static class WriterLaw
 {
     public const string Stop = "stop the shippers of";
 
-    /// <param name="pattern">The names that get a shipper.</param>
-    /// <param name="obeysThePlan">False lets every shipper run.</param>
+    private static readonly string[] StopPhrases = [Stop, "stop the shippers that write to"];
+
+    /// <param name="pattern">Selects the indices, aliases and data streams that get a shipper.</param>
+    /// <param name="obeysThePlan">If false, every shipper runs, even if the plan says to stop it.</param>
     /// <returns>The shippers that ran.</returns>
     public static async Task<List<BeatsWriter>> RequireAsync(Lab lab, string command, string pattern = "*", bool obeysThePlan = true)
     {
         var plan = await lab.RunAsync($"{command} --dry-run");
-        var warnings = plan.Output.Split('\n').Where(line => obeysThePlan && line.Contains(Stop, StringComparison.Ordinal));
-        var stopped = warnings.SelectMany(line => line.Split(Stop)[1].Split(' ', ',', ':')).ToHashSet();
+        var warnings = plan.Output.Split('\n').Where(line => obeysThePlan && StopPhrases.Any(phrase => line.Contains(phrase)));
+        var stopped = warnings.SelectMany(line => line.Split(StopPhrases, StringSplitOptions.None)[1].Split(' ', ',', ':')).ToHashSet();
 
         var names = await NamesAsync(lab, pattern);
         var running = names.Where(name => !stopped.Overlaps([name.Key, .. name.Value]));
@@ -28,7 +30,7 @@ internal static class WriterLaw
         writers.ForEach(writer => writer.Start());
         await lab.Clock.Delay(TimeSpan.FromSeconds(3), lab.Cancellation);
 
-        // Such a name refuses writes without us, as a blocked index does.
+        // Ignore targets that reject writes even before the command runs, such as an index with a write block.
         var hopeless = writers.FindAll(writer => writer.Dropped.Count > 0);
         var runner = new Runner
         {
@@ -57,7 +59,7 @@ internal static class WriterLaw
         }
     }
 
-    /// <summary>Returns each index, alias and data stream of the team's, with the indices behind it.</summary>
+    /// <summary>Returns each of the team's indices, aliases and data streams, with the indices that it resolves to.</summary>
     private static async Task<Dictionary<string, string[]>> NamesAsync(Lab lab, string pattern)
     {
         var kinds = (await lab.GetAsync($"/_resolve/index/{pattern}")).AsObject();

@@ -3,7 +3,7 @@ using Quorum.Stories.Real.Seeds;
 
 namespace Quorum.Stories.Logins.Shippers;
 
-/// <summary>Plays the <see cref="WriterLaw"/> on every command that changes a cluster, and on every kind of loss.</summary>
+/// <summary>Checks <see cref="WriterLaw"/> for every command that changes a cluster, and for every kind of data loss.</summary>
 public sealed class WriterLawTests
 {
     private static readonly Dictionary<string, string> WithoutAShipper = new()
@@ -18,13 +18,13 @@ public sealed class WriterLawTests
         ["destroy"] = "it is asked to delete",
     };
 
-    /// <summary>The rows take turns in the tier Ci, and the slow ones come more seldom.</summary>
+    /// <summary>The Ci tier runs these cases in rotation, and runs the slow cases less often.</summary>
     public static IEnumerable<TheoryDataRow<string>> Commands =>
         from row in Situations.All.ExceptBy(WithoutAShipper.Keys, situation => situation.Name).Index()
         let tier = Tier.InTurn(Tier.Ci, row.Index, rows: 2 * row.Item.Weight)
         select new TheoryDataRow<string>(row.Item.Name).WithTrait(Tier.Name, tier);
 
-    /// <summary>Every commit plays the data streams, and one other kind of name.</summary>
+    /// <summary>For each commit, CI tests data streams and one other kind of write target.</summary>
     public static IEnumerable<TheoryDataRow<string, int, string>> Losses =>
         from naming in Enum.GetValues<Naming>()
         from shards in new[] { 1, 3 }
@@ -42,11 +42,11 @@ public sealed class WriterLawTests
         await lab.SendAsync("PUT", "/_data_stream/logs-shop-default");
         await situation.SetUp(lab);
 
-        // The drill cannot compare a plain index that never rests.
+        // The drill cannot compare a regular index that is continuously written to.
         Assert.NotEmpty(await WriterLaw.RequireAsync(lab, situation.Command, name == "restore-drill" ? "logs-*" : "*"));
     }
 
-    /// <param name="rollsOver">Before or after the snapshot.</param>
+    /// <param name="rollsOver">Whether the rollover happens before the snapshot, after it, or never.</param>
     [Theory]
     [MemberData(nameof(Losses))]
     public async Task Mend_UnderShippers_DropsNoLineAndStopsNoDataStream(string naming, int shards, string rollsOver)
