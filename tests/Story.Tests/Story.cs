@@ -3,7 +3,7 @@ using Xunit.v3;
 
 namespace Quorum.Stories;
 
-/// <summary>Gives each test of a class a lab of its own: a deployed cluster in memory, unless an attribute says otherwise.</summary>
+/// <summary>Gives each test its own environment. By default, the environment has a deployed cluster that is simulated in memory.</summary>
 public abstract class Story : IAsyncLifetime
 {
     internal Lab Lab { get; set; } = null!;
@@ -23,15 +23,18 @@ public abstract class Story : IAsyncLifetime
     public ValueTask DisposeAsync() => Lab?.DisposeAsync() ?? default;
 }
 
-/// <summary>The story begins before the first deployment.</summary>
+/// <summary>Marks a scenario that begins before the first deployment.</summary>
 [AttributeUsage(AttributeTargets.Class | AttributeTargets.Method)]
 internal sealed class FromNothingAttribute(int slotsPerZone = 1) : Attribute
 {
     public Shape Shape => Shape.Empty.With(("SlotsPerZone", $"{slotsPerZone}"));
 }
 
-/// <summary>The story's embedded AWS is a process. That takes real time, so <c>Test</c> leaves the story out.</summary>
-/// <param name="reason">What memory cannot show.</param>
+/// <summary>
+/// Runs the scenario's embedded AWS as a separate process. Such a scenario runs in real time, so the <c>Test</c> target skips it by
+/// default.
+/// </summary>
+/// <param name="reason">What the scenario needs that the in-memory simulation lacks.</param>
 [AttributeUsage(AttributeTargets.Class | AttributeTargets.Method)]
 internal sealed class NeedsProcessAttribute(string reason, string tier = Tier.Ci) : Attribute, ITraitAttribute
 {

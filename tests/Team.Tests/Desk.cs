@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace Team.Tests;
 
-/// <summary>A folder outside of any checkout. Packages and templates stay in it.</summary>
+/// <summary>A simulated workstation: a temporary folder outside any checkout, with its own NuGet packages and templates.</summary>
 public sealed class Desk : IAsyncLifetime
 {
     private readonly TemporaryFolder _folder = new();
@@ -25,7 +25,7 @@ public sealed class Desk : IAsyncLifetime
 
     private async Task MakeCloneAsync()
     {
-        // A commit of the files as they are now, committed or not.
+        // Commit the current working tree, including uncommitted changes, to a temporary repository.
         await RunAsync(".", """
             git init -q --bare origin
             here() { git --git-dir origin --work-tree "$CHECKOUT" -c user.name=t -c user.email=t@example.org "$@"; }
@@ -47,8 +47,8 @@ public sealed class Desk : IAsyncLifetime
         Write(relative, change(text));
     }
 
-    /// <summary>Commands that must all succeed.</summary>
-    /// <returns>Their standard output.</returns>
+    /// <summary>Runs shell commands that must all succeed.</summary>
+    /// <returns>The commands' standard output.</returns>
     public async Task<string> RunAsync(string folder, string commands)
     {
         var run = await TryAsync(folder, commands);
@@ -56,7 +56,7 @@ public sealed class Desk : IAsyncLifetime
         return run.Output;
     }
 
-    /// <summary>The time is shown, not judged.</summary>
+    /// <summary>Runs shell commands, and logs their duration for information only.</summary>
     public async Task<string> TimeAsync(string what, string folder, string commands)
     {
         var watch = Stopwatch.StartNew();

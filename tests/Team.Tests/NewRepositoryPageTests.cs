@@ -1,6 +1,6 @@
 namespace Team.Tests;
 
-/// <summary>Each page of <c>docs/tasks</c>, typed into a shell in a repository from <c>New</c>.</summary>
+/// <summary>Runs the commands of each page in <c>docs/tasks</c> in a shell, in a repository created by the <c>New</c> target.</summary>
 [Trait(Tier.Name, Tier.Scheduled)]
 [Trait("Weight", "8")]
 [Trait("Fixture", nameof(NewRepositoryPageTests))]
@@ -38,7 +38,7 @@ public sealed class NewRepositoryPageTests(Desk desk) : IClassFixture<Desk>
             """);
     }
 
-    /// <summary>The embedded AWS takes its port from the profile, so that a second cluster gets another.</summary>
+    /// <summary>Runs a build command without LOCAL_PORT, so that each cluster's embedded AWS uses the port from its own profile.</summary>
     private async Task<(bool, string)> RunAsync(string line)
     {
         var run = await desk.TryAsync(Team, $"unset LOCAL_PORT; set -f; ./build.sh {line}");

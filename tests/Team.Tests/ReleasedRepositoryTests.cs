@@ -2,7 +2,9 @@ using System.Text.RegularExpressions;
 
 namespace Team.Tests;
 
-/// <summary>A repository that a release has made takes the packages of this checkout, as docs/your-repository.md says.</summary>
+/// <summary>
+/// Upgrades a repository that an earlier release created to this checkout's packages, as docs/your-repository.md describes.
+/// </summary>
 public sealed class ReleasedRepositoryTests(Desk desk) : IClassFixture<Desk>
 {
     private static readonly string Folder = Path.Combine(ProcessRun.Repository, "tests", "cases", "released");
@@ -27,15 +29,15 @@ public sealed class ReleasedRepositoryTests(Desk desk) : IClassFixture<Desk>
         var deploy = await desk.RunAsync(release, "./build.sh Deploy");
 
         TestContext.Current.TestOutputHelper!.WriteLine(update);
-        Assert.Contains($"once, for {version.Split('-')[0]}: ", update);
-        Assert.DoesNotContain("once, for ", await desk.RunAsync(release, "./build.sh Update"));
+        Assert.Contains($"one-time step: for {version.Split('-')[0]}: ", update);
+        Assert.DoesNotContain("one-time step: for ", await desk.RunAsync(release, "./build.sh Update"));
         Assert.Matches("SmokeTestCluster +Unchanged", deploy);
         Assert.Matches("\"count\": ?20\\b", await desk.RunAsync(release, "./build.sh Curl /shop-books/_count --curl-as elastic"));
         await desk.RunAsync(release, "./build.sh LocalDown --forget");
     }
 
-    /// <summary>Packs what the tests were compiled with, so nothing is compiled again.</summary>
-    /// <returns>The version.</returns>
+    /// <summary>Packs the assemblies that were built for the tests, without compiling them again.</summary>
+    /// <returns>The packages' version.</returns>
     private async Task<string> PackAsync(string feed)
     {
         const string template = "Quorum.Templates.";

@@ -4,7 +4,7 @@ using System.Text.RegularExpressions;
 
 namespace Team.Tests;
 
-/// <summary>What docs/your-repository.md and docs/from-a-fork.md promise, with real packages in a folder feed.</summary>
+/// <summary>Tests the instructions in docs/your-repository.md and docs/from-a-fork.md, with real packages in a local NuGet feed.</summary>
 [Trait(Tier.Name, Tier.Scheduled)]
 [Trait("Weight", "40")]
 [Trait("Fixture", nameof(TeamRepositoryTests))]
@@ -23,7 +23,7 @@ public sealed class TeamRepositoryTests(Desk desk) : IClassFixture<Desk>, IAsync
         var first = await PackAsync("1.0.0");
         desk.Write("nuget.config", """<configuration><packageSources><add key="team" value="feed" /></packageSources></configuration>""");
 
-        // Without security, so that the test needs no login to write documents.
+        // Security is off, so that the test needs no login to write documents.
         Assert.Contains(Green, await desk.TimeAsync("from a folder feed to a green cluster", ".", $"""
             DOTNET_SYSTEM_IO_DISABLEFILELOCKING=1 dotnet new install Quorum.Templates@{first} --debug:custom-hive "$PWD/hive"
             DOTNET_SYSTEM_IO_DISABLEFILELOCKING=1 dotnet new quorum -n search --no-update-check --debug:custom-hive "$PWD/hive" && cd search
@@ -59,7 +59,7 @@ public sealed class TeamRepositoryTests(Desk desk) : IClassFixture<Desk>, IAsync
         Assert.Matches("commit .nuke/packages.* its workflows are in .*company/.github/workflows", said);
         Assert.Contains("a new or empty folder", (await desk.TryAsync("quorum", $"./build.sh New --new-folder ../{made}")).All);
 
-        // As between two Windows machines. The colleague's cache has never seen these packages.
+        // Simulate a commit and a clone on two Windows machines. The colleague's NuGet cache does not have these packages.
         await desk.RunAsync("company", """
             git ls-files --others --exclude-standard .github ops ':!*.nupkg' >../files
             git add --chmod=-x -A
@@ -89,7 +89,8 @@ public sealed class TeamRepositoryTests(Desk desk) : IClassFixture<Desk>, IAsync
         desk.Edit($"{team}/build/Build.cs", text => text.Replace("// Add ", "Target Restore => _ => _; // as in most Nuke builds. Add "));
         desk.Edit($"{team}/infra/Program.cs", WithItsExample);
         Assert.Matches(@"\+.* audit", await desk.RunAsync(team, "./build.sh Plan"));
-        Assert.Matches("own:\n(  (Announce|Restore|Update) *\n){3}\nOptions", await desk.RunAsync(team, "./build.sh --help"));
+        Assert.Matches(
+            "Defined in this repository:\n(  (Announce|Restore|Update) *\n){3}\nOptions", await desk.RunAsync(team, "./build.sh --help"));
         Assert.Contains("by-a-wrapper", await desk.RunAsync(team, "./build.sh Update >&2 && cat other.config"));
         Assert.Contains("shop-search-local is deployed", await RollAsync(team));
         Assert.Contains("/quorum/shop-search-local/audit", File.ReadAllText(desk.At($"{team}/.nuke/temp/local/local/applied-graph.json")));
@@ -103,7 +104,7 @@ public sealed class TeamRepositoryTests(Desk desk) : IClassFixture<Desk>, IAsync
             """);
         Assert.Matches("RollService +Unchanged", await desk.RunAsync(team, "./build.sh"));
         Assert.Matches("ProvisionInfra +Planned", await desk.RunAsync(team, "./build.sh --dry-run 1 --volume-size 200"));
-        Assert.Contains("no target of this build", (await desk.TryAsync(team, "./build.sh Destroy")).All);
+        Assert.Contains("not a target of this build", (await desk.TryAsync(team, "./build.sh Destroy")).All);
 
         desk.Edit($"{team}/infra/Program.cs", text => text.Replace(", new() { Parent = cluster }", ""));
         Assert.Contains("audit would be missing from the plan", (await desk.TryAsync(team, "./build.sh")).All);
@@ -132,7 +133,7 @@ public sealed class TeamRepositoryTests(Desk desk) : IClassFixture<Desk>, IAsync
         Assert.Equal("build/Build.cs\ninfra/Program.cs\n", await desk.RunAsync("fork", "git ls-files --others --exclude-standard '*.cs'"));
     }
 
-    /// <summary>A repository whose files would each disturb a build in a subfolder.</summary>
+    /// <summary>Creates a company repository whose top-level files could each break a build in a subfolder.</summary>
     private async Task MakeCompanyAsync()
     {
         var sources = await desk.RunAsync("company", "git init -q && dotnet nuget list source");
@@ -147,7 +148,7 @@ public sealed class TeamRepositoryTests(Desk desk) : IClassFixture<Desk>, IAsync
             """);
     }
 
-    /// <summary>The packages are empty, and go into a cache of their own: this is only about NuGet's choice.</summary>
+    /// <summary>Checks which Nuke version NuGet selects. The test packages are empty, so they are restored into a separate cache.</summary>
     private async Task AssertNewestNukeAsync(string team)
     {
         foreach (var version in (string[])["10.1.0", "11.0.0"])
@@ -161,7 +162,9 @@ public sealed class TeamRepositoryTests(Desk desk) : IClassFixture<Desk>, IAsync
         Assert.Contains("\"Nuke.Common/10.1.0\"", File.ReadAllText(desk.At($"{team}/build/obj/project.assets.json")));
     }
 
-    /// <summary>The second time with project files as the first template wrote them, which allow any higher version.</summary>
+    /// <summary>
+    /// Checks that a missing Quorum version is refused, even with the first template's project files, which allow any higher version.
+    /// </summary>
     private async Task AssertMissingVersionIsRefusedAsync(string team)
     {
         desk.Edit($"{team}/Directory.Build.props", text => Regex.Replace(text, "(?<=<QuorumVersion>)[^<]+", "0.9.0-gone"));
@@ -187,7 +190,7 @@ public sealed class TeamRepositoryTests(Desk desk) : IClassFixture<Desk>, IAsync
         return output;
     }
 
-    // Not at a node's own address: this machine may lack it, or another cluster may have it.
+    // Use the Curl target, because a node's own address may not exist on this machine, or may belong to another cluster.
     private async Task WriteBooksAsync(string team)
     {
         var writes = Enumerable.Range(1, Books).Select(id =>

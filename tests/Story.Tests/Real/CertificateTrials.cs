@@ -3,10 +3,10 @@ using static Quorum.Stories.Certificates.ClusterCertificates;
 
 namespace Quorum.Stories.Real;
 
-/// <summary>Real nodes with certificates that end within minutes.</summary>
+/// <summary>Tests real nodes whose certificates expire within minutes.</summary>
 internal static class CertificateTrials
 {
-    /// <summary>The nodes must form a cluster before their certificates end.</summary>
+    /// <summary>The certificates' lifetime. The nodes must form a cluster before the certificates expire.</summary>
     private static readonly TimeSpan Minutes = TimeSpan.FromMinutes(3);
 
     public static readonly RealTrial[] All =

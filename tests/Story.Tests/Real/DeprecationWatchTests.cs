@@ -3,7 +3,10 @@ using Quorum.Elasticsearch;
 
 namespace Quorum.Stories.Real;
 
-/// <summary>The watch relies on a diagnostic event of .NET. Without that event it would see nothing, and every trial would pass.</summary>
+/// <summary>
+/// Deprecation warnings are detected through a .NET diagnostic event. If that event stopped firing, the end-to-end tests would silently
+/// miss every warning.
+/// </summary>
 public sealed class DeprecationWatchTests
 {
     [Fact]

@@ -2,7 +2,10 @@ using Quorum.Stories.Logins;
 
 namespace Quorum.Stories.Real;
 
-/// <summary>The samples of <c>docs/clients.md</c> whose packages we can get. Each keeps the variables of its last restart.</summary>
+/// <summary>
+/// Runs the client samples of <c>docs/clients.md</c> whose packages are available. Like an application, a sample gets new environment
+/// variables only when it is restarted.
+/// </summary>
 internal sealed class ElasticClients(Lab lab) : IDisposable
 {
     private const string Application = "shop";
@@ -16,7 +19,7 @@ internal sealed class ElasticClients(Lab lab) : IDisposable
         ("dotnet", ["built/hello.dll"], "hello from .NET"),
     ];
 
-    // The folder is outside every checkout, whose build settings would reach the sample in C#.
+    // The folder is outside the checkout, so that the checkout's build settings do not apply to the C# sample.
     private readonly string _folder = Directory.CreateTempSubdirectory("quorum-clients-").FullName;
     private Dictionary<string, string?> _variables = [];
 
@@ -35,7 +38,7 @@ internal sealed class ElasticClients(Lab lab) : IDisposable
 
     public async Task RestartAsync() => _variables = new(await new ApplicationTask(lab, Application).ReadVariablesAsync());
 
-    /// <returns>How many nodes accept each sample. It must be the same number for all.</returns>
+    /// <returns>The number of nodes that a sample can connect to, which must be the same for all samples.</returns>
     public async Task<int> CountNodesAsync()
     {
         var nodes = await lab.OnClusterAsync(async cluster => await cluster.NodesAsync(lab.Cancellation));

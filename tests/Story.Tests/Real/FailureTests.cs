@@ -20,12 +20,12 @@ internal static class FailureTests
     /// <summary>Step of a roll by the words its progress begins with, in the order they come.</summary>
     private static readonly (string Step, string Words)[] Steps =
     [
-        ("prepare", "keep copies of"),
+        ("prepare", "keep the shard copies on"),
         ("stop", "stop "),
+        ("recover", "let shards move again"), // Listed early, because its text "restart records" also matches "start ".
         ("start", "start "),
         ("join", "waiting for es-"),
-        ("recover", "let copies move again"),
-        ("close", "back, recovered"),
+        ("close", "rejoined and recovered"),
     ];
 
     public static readonly IReadOnlyList<RealTrial> All =
@@ -233,7 +233,7 @@ internal static class FailureTests
             await lab.MustDeployAsync();
             // Before the roll, or at its first look when the master left only then.
             said.Add(lab.Said.FirstOrDefault(line =>
-                line.Contains($"does not answer: {words}", StringComparison.Ordinal)
+                line.Contains($"does not respond: {words}", StringComparison.Ordinal)
                 || line.Contains($"cannot be read: {words}", StringComparison.Ordinal))
                 ?? throw new PromiseBrokenException($"it did not say so: {string.Join("; ", lab.Said)}"));
         }

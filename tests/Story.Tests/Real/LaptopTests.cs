@@ -9,7 +9,7 @@ public sealed class LaptopTests
     [Trait(Tier.Name, Tier.Scheduled)]
     public async Task FirstDeploy_WithoutRootOnANearlyFullDisk_PullsItsImageAndPasses()
     {
-        // The script has its own limits, and needs this environment to find the engine and the last compile.
+        // The script has its own timeouts. It inherits this process's environment to find the Docker engine and the compiled build.
         var start = new ProcessStartInfo("bash", ["-c", "tests/desks/laptop 2>&1"])
         {
             WorkingDirectory = ProcessRun.Repository,

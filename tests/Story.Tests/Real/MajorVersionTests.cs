@@ -5,10 +5,10 @@ using static Quorum.Testing.PromiseBrokenException;
 
 namespace Quorum.Stories.Real;
 
-/// <summary>The next major version: a new cluster on it, and the way there.</summary>
+/// <summary>Tests a new cluster on the next major version of Elasticsearch, and the upgrade to that version.</summary>
 internal static class MajorVersionTests
 {
-    /// <summary>What people run on any day. None may send a request that the new version has deprecated.</summary>
+    /// <summary>Everyday commands, which must not send any request that the new version has deprecated.</summary>
     private static readonly string[] DailyCommands =
     [
         "Snapshot",

@@ -3,7 +3,7 @@ using Quorum.Inspection;
 
 namespace Quorum.Stories.Real;
 
-/// <summary>Types the lines of <c>change-a-mapping.md</c> into a shell, with an application's rights.</summary>
+/// <summary>Runs the commands of <c>change-a-mapping.md</c> in a shell, with an application's permissions.</summary>
 internal sealed partial class MappingPageTrial(Lab lab, int port)
 {
     private const string Alias = "shop-books", OldIndex = "shop-books-1", NewIndex = "shop-books-2";
@@ -56,7 +56,7 @@ internal sealed partial class MappingPageTrial(Lab lab, int port)
         Assert.Contains("cluster_block_exception", (await TypeAsync(Write)).Output);
         Assert.Contains("Emma", await MustAsync($"es GET {Alias}/_search"));
 
-        // The test images lack the reindex module, so the trial copies the document itself.
+        // The test images lack the reindex module, so the test copies the document itself.
         await MustAsync($"es PUT '{NewIndex}/_doc/1?refresh' {Book}");
         Assert.Contains("\"count\":1,", await MustAsync(LineWith("_count")));
 

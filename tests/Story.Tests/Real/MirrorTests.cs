@@ -8,7 +8,10 @@ using Quorum.Clients.Local;
 
 namespace Quorum.Stories.Real;
 
-/// <summary>The built program, a real engine, and a real registry that wants a login. Its two images have one file each.</summary>
+/// <summary>
+/// Runs the compiled build against a real Docker engine and a real registry that requires a login. The registry's two base images are stubs
+/// with one file each.
+/// </summary>
 public sealed class MirrorTests(ITestOutputHelper output) : IAsyncDisposable
 {
     private const string Account = "111111111111", Version = "8.19.26", Password = "word:of the mirror";
@@ -43,7 +46,7 @@ public sealed class MirrorTests(ITestOutputHelper output) : IAsyncDisposable
         await BuildAsync(succeeds: true, "LocalUp", "--local-runtime", "auto");
         await DockerAsync(["rmi", .. Images]);
 
-        // A job has no login on its disk, and its build pulls by itself.
+        // A CI job has no stored Docker login, and the image build itself pulls the base image.
         _copy.Write("docker/config.json", "{}");
         await using var aws = await StartEmptyAccountAsync();
         string[] build = ["BuildImage", "--profile", "staging", "--deploy-account", Account, "--repository-name", $"mirror-{_port}"];
@@ -66,7 +69,7 @@ public sealed class MirrorTests(ITestOutputHelper output) : IAsyncDisposable
         await _copy.DisposeAsync();
     }
 
-    /// <summary>Docker Desktop keeps its logins in this way.</summary>
+    /// <summary>Moves the login into a credential helper, which is where Docker Desktop stores logins.</summary>
     private void KeepLoginInAHelper()
     {
         _copy.Write("docker/config.json", """{ "credsStore": "desk" }""");
@@ -78,7 +81,10 @@ public sealed class MirrorTests(ITestOutputHelper output) : IAsyncDisposable
         _variables["PATH"] = $"{_copy.At("bin")}:{Environment.GetEnvironmentVariable("PATH")}";
     }
 
-    /// <summary>For an AWS on loopback, the build would pull nothing. So this server is the proxy for a made-up name.</summary>
+    /// <summary>
+    /// Starts a stub of an empty AWS account. The build pulls no images when the AWS endpoint is a loopback address, so the stub acts as
+    /// the HTTP proxy for a fictitious host name.
+    /// </summary>
     private async Task<WebApplication> StartEmptyAccountAsync()
     {
         var builder = WebApplication.CreateEmptyBuilder(new());

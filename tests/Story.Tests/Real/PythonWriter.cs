@@ -5,13 +5,13 @@ using Quorum.Stories.Logins;
 namespace Quorum.Stories.Real;
 
 /// <param name="Client">The version of Elastic's client.</param>
-/// <param name="Found">Documents in the index at the end.</param>
+/// <param name="Found">The number of documents in the index after the writer has stopped.</param>
 internal sealed record PythonResult(string Client, int Written, int Refused, int Found, string LastError);
 
-/// <summary>An application that writes without a pause, with Elastic's Python client and the API key that it was handed.</summary>
+/// <summary>An application that writes continuously, using Elastic's Python client and an API key that Quorum created.</summary>
 internal sealed class PythonWriter(Lab lab, string application) : IDisposable
 {
-    // It never repeats a request, so that no refusal is hidden. It takes an order a line, and answers each with a line.
+    // The script never retries, so every failed request is counted. It reads one command per line, and prints one line for each.
     private const string Script = """
         import elasticsearch, json, queue, ssl, sys, threading, time
         orders = queue.Queue()
@@ -52,10 +52,10 @@ internal sealed class PythonWriter(Lab lab, string application) : IDisposable
         return writer;
     }
 
-    /// <summary>Goes on with what SSM has now, as a new task of the application would.</summary>
+    /// <summary>Reconnects with the current values from SSM, as a restarted application would.</summary>
     public async Task RestartAsync() => await AskAsync(await new ApplicationTask(lab, application).ReadVariablesAsync());
 
-    /// <summary>Returns when it has sent ten more requests.</summary>
+    /// <summary>Waits until the writer has sent ten more requests.</summary>
     public Task AwaitWritesAsync() => AskAsync("write");
 
     public async Task<PythonResult> StopAsync() => JsonSerializer.Deserialize<PythonResult>(await AskAsync("stop"))!;

@@ -1,27 +1,27 @@
 namespace Quorum.Stories.Real;
 
-/// <summary>A story that is played on real nodes.</summary>
-/// <param name="Name">As given to <c>--trials</c>.</param>
+/// <summary>An end-to-end test, which runs a scenario on real nodes.</summary>
+/// <param name="Name">The name that selects this test in <c>--trials</c>.</param>
 internal sealed record RealTrial(string Name, string Promise, Func<Lab, Task<Sight>> Play)
 {
-    /// <summary>Trials with the same name here follow each other on one cluster.</summary>
+    /// <summary>The name of the test's cluster. Tests with the same value run in sequence on one cluster.</summary>
     public string Cluster { get; init; } = "";
 
     public Shape Shape { get; init; } = Shape.Empty;
 
-    /// <summary>The trial that must have held on that cluster before. It is played too when it was not chosen.</summary>
+    /// <summary>The test that must pass first on the same cluster. That test runs even if it was not selected.</summary>
     public string? Needs { get; init; }
 
-    /// <summary>The cluster is put back into its shape before this trial.</summary>
+    /// <summary>True if the cluster is reset to its initial state before this test.</summary>
     public bool BeginsSettled { get; init; }
 
-    /// <summary>The data streams of earlier trials may stay when the cluster is put back.</summary>
+    /// <summary>True if data streams from earlier tests may remain when the cluster is reset.</summary>
     public bool KeepsStreams { get; init; }
 
-    /// <summary>A node must give this warning, because the trial's own indices have something deprecated.</summary>
+    /// <summary>A deprecation warning that must occur, because the test's own indices use a deprecated feature.</summary>
     public string? PlantedWarning { get; init; }
 
-    /// <summary>Plays a story of a class whose tests have simulated nodes.</summary>
+    /// <summary>Creates an end-to-end test from a scenario that normally runs on simulated nodes.</summary>
     public static RealTrial Of<T>(string name, string promise, Func<T, Task> story) where T : Story, new() =>
         new(name, promise, async lab =>
         {

@@ -2,7 +2,7 @@ using Quorum.Clients.Elasticsearch;
 
 namespace Quorum.Stories.Real;
 
-/// <summary>Asks real nodes which rate they make of the bandwidth that Quorum gives them.</summary>
+/// <summary>Checks the recovery rate that real nodes derive from the bandwidth settings that Quorum configures.</summary>
 internal static class RecoveryRateTrial
 {
     public static readonly (string, string)[] Hardware = [("SlotInstanceType", "m6i.4xlarge"), ("InfraOptions", "volumeThroughput=500")];
@@ -23,7 +23,7 @@ internal static class RecoveryRateTrial
 
     private static async Task RequireAsync(Lab lab, long mebibytes)
     {
-        // A node logs its limit whenever this setting changes.
+        // A node logs its recovery rate limit whenever the setting changes.
         foreach (var value in (string[])["\"99mb\"", "null"])
             await lab.SendAsync("PUT", "/_cluster/settings", $$$"""{"persistent":{"{{{CopyRate.Setting}}}":{{{value}}}}}""");
 

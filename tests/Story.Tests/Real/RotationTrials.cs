@@ -5,15 +5,20 @@ using static Quorum.Stories.Certificates.ClusterCertificates;
 
 namespace Quorum.Stories.Real;
 
-/// <summary>Whole rotations on real nodes, without the former CA's key. The former certificates expire on the way.</summary>
+/// <summary>
+/// Tests complete CA rotations on real nodes. The previous CA's key is missing, and the previous certificates expire during the rotation.
+/// </summary>
 internal static class RotationTrials
 {
     private const string Resume = "RotateSecrets --clients-restarted";
 
-    /// <summary>In this time the nodes restart, the first slot is rolled, and the samples run.</summary>
+    /// <summary>A certificate lifetime that is long enough to restart the nodes, roll the first slot and run the client samples.</summary>
     private static readonly TimeSpan IntoTheSecondRoll = TimeSpan.FromMinutes(6);
 
-    /// <summary>The nodes restart in this time. On a slow machine their certificates end before they have joined.</summary>
+    /// <summary>
+    /// A certificate lifetime that is long enough to restart the nodes. On a slow machine, the certificates expire before the nodes have
+    /// joined.
+    /// </summary>
     private static readonly TimeSpan IntoThePause = TimeSpan.FromMinutes(2);
 
     public static readonly RealTrial[] All =
@@ -40,11 +45,11 @@ internal static class RotationTrials
 
         var ends = await ShortenWithoutKeyAsync(lab, IntoTheSecondRoll);
         await lab.UntilAsync(Lab.IsWhole);
-        Assert.False((await lab.RunAsync(Resume, interruptAt: " back, recovered")).Succeeded);
+        Assert.False((await lab.RunAsync(Resume, interruptAt: " rejoined and recovered")).Succeeded);
         await lab.RunAsync("StartSlots");
         await lab.UntilAsync(Lab.IsWhole);
 
-        // The nodes now have certificates of two CAs.
+        // Some nodes now have a certificate from the new CA, and the others from the previous CA.
         Assert.Equal(Slots.Length - 1, await clients.CountNodesAsync());
         await clients.RestartAsync();
         Assert.Equal(Slots.Length, await clients.CountNodesAsync());

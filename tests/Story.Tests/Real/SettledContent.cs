@@ -3,12 +3,12 @@ using static Quorum.Testing.PromiseBrokenException;
 
 namespace Quorum.Stories.Real;
 
-/// <summary>Remembers what a settled Elasticsearch holds, and removes what a day has added.</summary>
+/// <summary>Records the initial content of a cluster, and later removes what a test has added.</summary>
 internal sealed class SettledContent(Lab lab)
 {
     private const string SettingsPath = "/_cluster/settings?flat_settings=true";
 
-    /// <summary>The kinds of named things. One that uses another stands before it.</summary>
+    /// <summary>The kinds of definitions in deletion order: each kind is listed before the kinds that it depends on.</summary>
     private static readonly string[] Kinds =
         ["_slm/policy", "_index_template", "_component_template", "_ilm/policy", "_security/user", "_security/role"];
 
@@ -23,8 +23,8 @@ internal sealed class SettledContent(Lab lab)
         _named = await NamedAsync();
     }
 
-    /// <param name="keepsStreams">Data streams may stay, each with the template of its name.</param>
-    /// <exception cref="PromiseBrokenException">Something cannot be put back.</exception>
+    /// <param name="keepsStreams">True to keep data streams, and the index templates of the same names.</param>
+    /// <exception cref="PromiseBrokenException">The initial content cannot be restored.</exception>
     public async Task PutBackAsync(bool keepsStreams)
     {
         await PutSettingsBackAsync();
@@ -59,7 +59,7 @@ internal sealed class SettledContent(Lab lab)
         return [.. listed.AsArray().Select(row => $"{row!["index"]}")];
     }
 
-    /// <returns>The data streams that stay.</returns>
+    /// <returns>The data streams that were kept.</returns>
     private async Task<List<string>> DeleteIndicesAsync(bool keepsStreams)
     {
         var streams = (await lab.GetAsync("/_resolve/index/*?expand_wildcards=all"))["data_streams"]!.AsArray();
@@ -77,7 +77,7 @@ internal sealed class SettledContent(Lab lab)
         return [.. streams.Select(stream => $"{stream!["name"]}")];
     }
 
-    /// <returns>Each definition by its path, without what changes by itself.</returns>
+    /// <returns>Each definition by its API path, without the fields that Elasticsearch updates automatically.</returns>
     private async Task<Dictionary<string, string>> NamedAsync()
     {
         var named = new Dictionary<string, string>();
@@ -100,7 +100,7 @@ internal sealed class SettledContent(Lab lab)
         foreach (var path in present.Keys.Except(_named.Keys).Except(kept)) await lab.SendAsync("DELETE", path);
         foreach (var (path, definition) in _named)
         {
-            // The command Snapshot puts Quorum's own policy again.
+            // The Snapshot command recreates Quorum's own SLM policy.
             var comesBack = path.StartsWith("/_slm/", StringComparison.Ordinal);
             Require(comesBack || present.GetValueOrDefault(path) == definition, $"the last day changed {path}");
         }

@@ -8,13 +8,13 @@ using static Quorum.Testing.PromiseBrokenException;
 namespace Quorum.Stories.Real;
 
 /// <summary>
-/// Remembers a settled cluster with its checkout and its SSM parameters, so that the next day can have it too.
+/// Records the initial state of a cluster, its checkout and its SSM parameters, so that they can be reset for the next test.
 /// </summary>
 internal sealed class SettledState(Lab lab)
 {
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(4);
 
-    /// <summary>SSM gives the name of a deleted parameter out again only after 30 seconds.</summary>
+    /// <summary>SSM allows the name of a deleted parameter to be reused only after 30 seconds.</summary>
     private static readonly TimeSpan NameRests = TimeSpan.FromSeconds(31);
 
     private readonly SettledContent _content = new(lab);
@@ -36,8 +36,8 @@ internal sealed class SettledState(Lab lab)
         await _content.ReadAsync();
     }
 
-    /// <param name="wasBroken">The last day failed, so a command may have left its record.</param>
-    /// <returns>Why the cluster cannot be used again; null when it is as it was.</returns>
+    /// <param name="wasBroken">True if the previous test failed, so an unfinished command may have left a record in SSM.</param>
+    /// <returns>The reason why the cluster cannot be reused, or null if the reset succeeded.</returns>
     public async Task<string?> PutBackAsync(bool wasBroken, bool keepsStreams)
     {
         lab.Begin(Limit);
@@ -69,7 +69,7 @@ internal sealed class SettledState(Lab lab)
     {
         var temporary = lab.At(".nuke/temp");
 
-        // The links of infra/ lead into the repository itself.
+        // Skip symbolic links, because the links in infra/ point into the real repository.
         var own = new EnumerationOptions { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.ReparsePoint };
         var files = Directory.EnumerateFiles(lab.Root, "*", own);
         return [.. files.Where(file => !file.StartsWith(temporary, StringComparison.Ordinal))];

@@ -3,7 +3,7 @@ using static Quorum.Testing.PromiseBrokenException;
 
 namespace Quorum.Stories.Real;
 
-/// <summary>Hands one lab from trial to trial, because real nodes are slow to start. Only one cluster runs at a time.</summary>
+/// <summary>Shares a cluster between end-to-end tests, because real nodes are slow to start. Only one cluster runs at a time.</summary>
 public sealed class SharedCluster : IAsyncDisposable
 {
     private static readonly TimeSpan TrialLimit = TimeSpan.FromMinutes(30);
@@ -11,7 +11,7 @@ public sealed class SharedCluster : IAsyncDisposable
     private static readonly Place Place =
         Environment.GetEnvironmentVariable("QUORUM_TRIAL_RUNTIME") == "simulated" ? Place.Process : Place.Real;
 
-    /// <summary>The trials that were played on this lab, and whether each held.</summary>
+    /// <summary>The tests that have run on this cluster, and whether each passed.</summary>
     private readonly OrderedDictionary<string, bool> _held = [];
     private Lab? _lab;
     private string? _cluster;
@@ -19,8 +19,8 @@ public sealed class SharedCluster : IAsyncDisposable
     private PosixSignalRegistration? _onSigterm;
     private Task? _removal;
 
-    /// <summary>Gives the trial its cluster as it needs it.</summary>
-    /// <returns>Where that cluster came from.</returns>
+    /// <summary>Prepares a cluster in the state that the test needs.</summary>
+    /// <returns>A description of whether the cluster is new or reused.</returns>
     internal async Task<string> PrepareAsync(RealTrial trial)
     {
         Require(_removal is null, "the run was ended");
@@ -63,7 +63,7 @@ public sealed class SharedCluster : IAsyncDisposable
         await CloseAsync();
         _lab = await Lab.OpenAsync(trial.Shape with { Steps = [] }, Place);
 
-        // A run that is ended must not leave its containers, even in the middle of the shape's steps.
+        // A terminated test run must remove its containers, even while the cluster is still being set up.
         _onSigterm = PosixSignalRegistration.Create(PosixSignal.SIGTERM, _ => RemoveForGood());
         foreach (var step in trial.Shape.Steps) await step.Take(_lab);
         _settled = new(_lab);

@@ -9,7 +9,10 @@ using Quorum.Secrets;
 
 namespace Quorum.Stories.Real;
 
-/// <summary>Trials that run as root enter the nodes' network. Most people cannot, so this one takes their way.</summary>
+/// <summary>
+/// Tests the connection through a container's shell, which users without root need. Other end-to-end tests do not cover it when they run as
+/// root, because they enter the nodes' network directly.
+/// </summary>
 internal static class ShellConnectionTests
 {
     public static readonly RealTrial Trial = new("shell-connection", "a shell in a container carries TLS to the nodes", PlayAsync);

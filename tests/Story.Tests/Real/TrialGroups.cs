@@ -2,22 +2,22 @@ using System.Globalization;
 
 namespace Quorum.Stories.Real;
 
-/// <summary>Cuts the trials of each cluster into groups that fit into one job. A part of a run plays whole groups.</summary>
+/// <summary>Splits each cluster's end-to-end tests into groups that fit into one CI job. A group is never divided between jobs.</summary>
 internal static class TrialGroups
 {
     public const int MostSeconds = 900;
 
-    /// <summary>Only a seed that somebody names has no line in the file.</summary>
+    /// <summary>The assumed duration of a test for a manually chosen seed. All other tests are listed in <c>seconds.txt</c>.</summary>
     private const int SecondsOfASeed = 150;
 
-    /// <summary>How long each trial takes, from <c>seconds.txt</c>.</summary>
+    /// <summary>The duration of each test, from <c>seconds.txt</c>.</summary>
     public static Dictionary<string, int> Seconds { get; } =
         File.ReadLines(Path.Combine(ProcessRun.Repository, "tests", "Story.Tests", "Real", "seconds.txt"))
             .Where(line => line is not ("" or ['#', ..]))
             .Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries))
             .ToDictionary(words => words[0], words => int.Parse(words[1], CultureInfo.InvariantCulture));
 
-    /// <summary>The seconds of a group's first trial include the deployment that it needs.</summary>
+    /// <summary>Assigns each test to a group. The duration of a group's first test includes deploying the cluster.</summary>
     public static IEnumerable<(RealTrial Trial, string Group, int Seconds)> Of(IEnumerable<RealTrial> trials)
     {
         foreach (var cluster in trials.GroupBy(trial => trial.Cluster))

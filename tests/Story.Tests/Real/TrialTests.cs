@@ -6,7 +6,7 @@ using Xunit.v3;
 
 namespace Quorum.Stories.Real;
 
-/// <summary>The trials on real nodes. <c>./build.sh TestContainers --trials NAME</c> plays one.</summary>
+/// <summary>The end-to-end tests on real nodes. To run one, use <c>./build.sh TestContainers --trials NAME</c>.</summary>
 [TestCaseOrderer(typeof(AsListed))]
 public sealed class TrialTests(SharedCluster cluster, ITestOutputHelper output) : IClassFixture<SharedCluster>
 {
@@ -42,7 +42,7 @@ public sealed class TrialTests(SharedCluster cluster, ITestOutputHelper output) 
 
         Assert.True(warnings is [], $"requests of ours are deprecated: {string.Join("; ", warnings)}");
 
-        // TestContainers makes its row from this line.
+        // The TestContainers target builds a row of its results table from this output line.
         var saw = trial.BeginsSettled ? $"{sight.Saw} ({origin})" : sight.Saw;
         var row = sight with { Saw = saw, Seconds = sight.Seconds ?? watch.Elapsed.TotalSeconds };
         output.WriteLine(JsonSerializer.Serialize(row, JsonSerializerOptions.Web));
@@ -57,7 +57,7 @@ public sealed class TrialTests(SharedCluster cluster, ITestOutputHelper output) 
         Assert.Empty(trials.Select(trial => trial.Needs).OfType<string>().Except(AllTrials.OfCi));
     }
 
-    /// <summary>A job has 30 minutes, and needs a third of them for the compile, the engine and the images.</summary>
+    /// <summary>A CI job has 30 minutes, and spends a third of that time compiling and preparing Docker and the images.</summary>
     [Fact]
     public void Trials_ByTheirSeconds_FitIntoThePartsOfTheScheduledTier()
     {
@@ -68,12 +68,12 @@ public sealed class TrialTests(SharedCluster cluster, ITestOutputHelper output) 
         Assert.Equal(AllTrials.InOrder.Select(trial => trial.Name).Order(), TrialGroups.Seconds.Keys.Order());
         Assert.InRange(groups.Max(), 1, TrialGroups.MostSeconds);
 
-        // With no more long groups than parts, the runner never deals two of them to the same part.
+        // As long as there are at least as many jobs as long groups, the test runner never assigns two long groups to one job.
         Assert.InRange(groups.Count(seconds => seconds > TrialGroups.MostSeconds / 2), 1, parts);
         Assert.InRange(groups.Sum() / parts, 1, TrialGroups.MostSeconds);
     }
 
-    /// <summary>Keeps the trials of a cluster together.</summary>
+    /// <summary>Orders the tests so that tests that share a cluster run consecutively.</summary>
     public sealed class AsListed : ITestCaseOrderer
     {
         public IReadOnlyCollection<T> OrderTestCases<T>(IReadOnlyCollection<T> testCases) where T : notnull, ITestCase =>

@@ -4,7 +4,7 @@ using static Quorum.Testing.PromiseBrokenException;
 
 namespace Quorum.Stories.Real;
 
-/// <summary>The way into a cluster on AWS: Session Manager's tunnel, with AWS's own plugin and TLS to the nodes.</summary>
+/// <summary>Tests the access method used on AWS: a Session Manager tunnel, with AWS's own plugin and TLS to the nodes.</summary>
 internal static class TunnelTests
 {
     public static readonly RealTrial Roll =

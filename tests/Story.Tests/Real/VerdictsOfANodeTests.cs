@@ -6,8 +6,8 @@ using Quorum.Stories.Real.Verdicts;
 namespace Quorum.Stories.Real;
 
 /// <summary>
-/// The trial <c>verdicts</c> against a node that runs already. <c>QUORUM_NODE</c> is its address with the superuser,
-/// such as <c>http://elastic:password@127.0.0.1:9200</c>. It needs a snapshot repository <c>verdicts</c>.
+/// Runs the end-to-end test <c>verdicts</c> against an existing node, which needs a snapshot repository named <c>verdicts</c>.
+/// Set <c>QUORUM_NODE</c> to the node's URL with superuser credentials, such as <c>http://elastic:password@127.0.0.1:9200</c>.
 /// <c>QUORUM_NODE_SEED</c> and <c>QUORUM_NODE_ROUNDS</c> are optional.
 /// </summary>
 public sealed class VerdictsOfANodeTests(ITestOutputHelper output)

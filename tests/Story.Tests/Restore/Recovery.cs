@@ -8,10 +8,10 @@ using Quorum.Snapshots;
 
 namespace Quorum.Stories.Restore;
 
-/// <summary>RestoreData and WipeSlot in this process.</summary>
+/// <summary>Helpers that run RestoreData and WipeSlot inside the test process.</summary>
 internal static class Recovery
 {
-    /// <summary>Ends the run when it reports this step.</summary>
+    /// <summary>Returns a progress handler that cancels the command when it reports the given step.</summary>
     public static SynchronousProgress<StageProgress> EndsAt(string item, string? state = null) => new(step =>
     {
         if (step.Item == item && (state ?? step.State) == step.State) throw new OperationCanceledException();
@@ -32,7 +32,7 @@ internal static class Recovery
         lab.OnClusterAsync(
             (context, cluster) => new WipeSlotCommand(slot).RollOnAsync(context, cluster, progress));
 
-    /// <summary>Copies the snapshots into a folder among them, where they are another cluster's repository.</summary>
+    /// <summary>Copies the snapshot repository into a subfolder, where the copy acts as another cluster's repository.</summary>
     /// <returns>The folder's path.</returns>
     public static string CopySnapshots(this Lab lab, string folder)
     {
@@ -41,7 +41,7 @@ internal static class Recovery
         return copy;
     }
 
-    /// <summary>Makes an index with documents.</summary>
+    /// <summary>Creates an index with documents.</summary>
     public static async Task<IndexDigest> FillAsync(this Lab lab, string index, int count = 12)
     {
         await lab.CreateIndexAsync(index, shards: 2);

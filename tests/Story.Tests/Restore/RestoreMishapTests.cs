@@ -8,7 +8,7 @@ using Quorum.Snapshots.Repair;
 
 namespace Quorum.Stories.Restore;
 
-/// <summary>Restores that meet a refusal, another person, or what an earlier run has left.</summary>
+/// <summary>Tests restores that run into rejected requests, concurrent changes, or leftovers from an earlier run.</summary>
 public sealed class RestoreMishapTests : Story
 {
     private const string Mend = $"RestoreData --restore-indices films+maps+songs --confirm {Lab.ClusterName}";
@@ -34,7 +34,7 @@ public sealed class RestoreMishapTests : Story
         Assert.Empty(await BlockedAsync());
 
         var left = await RefusedAsync("/_bulk", "POST /maps/_close", "DELETE /quorum-refill-songs");
-        Assert.Matches(@"Not mended: films, maps.* songs\s+films\S+ cannot be refilled", left);
+        Assert.Matches(@"These indices were not repaired: films, maps.* songs\s+films\S+ cannot be repaired in place", left);
         Assert.Empty(await BlockedAsync());
 
         Assert.Contains("The restore stopped", await RefusedAsync(Refusals.DoneAnyway));
@@ -43,7 +43,7 @@ public sealed class RestoreMishapTests : Story
         await BlockAsync("films", "null");
         await Lab.SendAsync("DELETE", "/films/_doc/1");
         await BlockAsync("films", "true");
-        Assert.Matches(@"Not mended: films\s+films: films differs from its proved copy", await RefusedAsync());
+        Assert.Matches(@"These indices were not repaired: films\s+films: Index films differs from its verified copy", await RefusedAsync());
         Assert.Equal(["films"], await BlockedAsync());
 
         await Lab.SendAsync("POST", "/films/_close");
@@ -71,7 +71,7 @@ public sealed class RestoreMishapTests : Story
         await store.SaveAsync(new("films", "deleted", [0]) { Emptied = [0] }, default);
         var run = await Lab.RunAsync("RestoreData --restore-indices books+films");
 
-        Assert.Contains($"take what it lacks from the index {onlyCopy}", run.Output);
+        Assert.Contains($"copy the missing documents from the index {onlyCopy}", run.Output);
         Assert.Contains(onlyCopy, await (await Lab.ClientAsync()).NamesInUseAsync(default));
         Assert.Empty(await BlockedAsync());
     }
@@ -86,7 +86,7 @@ public sealed class RestoreMishapTests : Story
         await Lab.SendAsync("DELETE", "/films");
         var atTheLastProof = new SynchronousProgress<StageProgress>(step =>
         {
-            if (step is { Item: "proof", Detail: Lab.Books }) throw new OperationCanceledException();
+            if (step is { Item: "verification", Detail: Lab.Books }) throw new OperationCanceledException();
         });
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Lab.RestoreAsync(command, progress: atTheLastProof));
         await Lab.CreateIndexAsync("maps");
@@ -94,7 +94,7 @@ public sealed class RestoreMishapTests : Story
 
         var resumed = await Lab.RestoreAsync(command);
 
-        Assert.EndsWith("2 indices not compared, because the original is not here", resumed.Summary);
+        Assert.EndsWith("2 indices not compared, because the original is not available", resumed.Summary);
         Assert.Equal(["books", "films", "maps"], (await (await Lab.ClientAsync()).AliasesAsync(default))["shelf"].Order());
     }
 
@@ -105,11 +105,11 @@ public sealed class RestoreMishapTests : Story
 
         var run = await Lab.RunAsync("RestoreData --restore-features global-state --restore-indices books+mistyped");
 
-        Assert.Contains("mistyped did not come back", run.Output);
+        Assert.Contains("mistyped could not be restored", run.Output);
         Assert.DoesNotContain("not finished", (await Lab.RunAsync("Status")).Output);
 
         await Lab.SendAsync("PUT", "/_cluster/settings", """{"persistent":{"cluster.routing.allocation.enable":"none"}}""");
-        Assert.Contains("starts on no node", (await Lab.RunAsync(Beside)).Output);
+        Assert.Contains("cannot start on any node", (await Lab.RunAsync(Beside)).Output);
         Assert.DoesNotContain("not finished", (await Lab.RunAsync("Status")).Output);
     }
 
@@ -118,7 +118,7 @@ public sealed class RestoreMishapTests : Story
     {
         await Lab.SendAsync("PUT", "/books/_settings", """{"index.number_of_replicas":3}""");
 
-        Assert.Contains("the same as books now", (await Lab.MustAsync(Beside)).Output);
+        Assert.Contains("the same as the live index books", (await Lab.MustAsync(Beside)).Output);
     }
 
     [Fact]
@@ -185,8 +185,8 @@ public sealed class RestoreMishapTests : Story
         return [.. indices.Where(index => index.IsOn("index.blocks.write")).Select(index => index.Name)];
     }
 
-    /// <summary>Runs a mending that must fail, and returns what it printed.</summary>
-    /// <param name="calls">The ends of calls. Each is refused once, after the plan is shown.</param>
+    /// <summary>Runs a repair that must fail, and returns its output.</summary>
+    /// <param name="calls">Suffixes of the requests to reject. Each is rejected once, after the repair plan is printed.</param>
     private async Task<string> RefusedAsync(params string[] calls)
     {
         List<string> due = [];
@@ -205,13 +205,13 @@ public sealed class RestoreMishapTests : Story
 
         void Read(string printed)
         {
-            if (printed.Contains("Mend films", StringComparison.Ordinal)) due.AddRange(calls);
+            if (printed.Contains("Repair films", StringComparison.Ordinal)) due.AddRange(calls);
         }
     }
 
     private sealed class Refusals(List<string> due) : DelegatingHandler
     {
-        /// <summary>This call replaces an index. It takes effect although its answer is an error.</summary>
+        /// <summary>The request that replaces an index. The test lets the request take effect, but returns an error.</summary>
         public const string DoneAnyway = "-proved/_restore";
 
         protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)

@@ -23,7 +23,7 @@ public sealed class RestoreTests : Story
             story => story.WipeAfterAHaltedUpgradeAsync()),
     ];
 
-    /// <summary>It is short enough for every commit, and leaves the cluster as the next trial needs it.</summary>
+    /// <summary>A restore test that is short enough to run on every commit, and leaves the cluster ready for the next test.</summary>
     internal static readonly RealTrial Short = RealTrial.Of<RestoreTests>(
         "restore-short", "a deleted index comes back with its checksum, and without a filter that no node matches",
         story => story.Index_WhoseFilterMatchesNoNode_ComesBackWithoutIt());
@@ -38,19 +38,19 @@ public sealed class RestoreTests : Story
         await SnapshotAsync();
         var command = _page.Take("./build.sh RestoreData --profile prod --restore-indices books");
 
-        var advice = (await RefusedAsync("these exist: books", Lab.RestoreAsync(command))).Commands(command)[0];
+        var advice = (await RefusedAsync("these names already exist: books", Lab.RestoreAsync(command))).Commands(command)[0];
         Assert.Equal(_page.Take("./build.sh RestoreData --profile prod --restore-indices books --restore-prefix restored-"), advice);
         var throughSsm = await Lab.RestoreAsync(advice, Lab.By(["--cluster-access", "ssm"]));
         Assert.EndsWith("12 documents; 1 index with the original's checksum", throughSsm.Summary);
 
         await client.DeleteDocumentAsync("books", "1", default);
-        Assert.EndsWith("1 index unlike the original", (await Lab.RestoreAsync([.. command, "--restore-prefix", "old-"])).Summary);
+        Assert.EndsWith("1 index different from the original", (await Lab.RestoreAsync([.. command, "--restore-prefix", "old-"])).Summary);
 
-        // The newest snapshot lacks it.
+        // The index is deleted first, so that the newest snapshot does not contain it.
         await client.DeleteIndexAsync("books", default);
         await SnapshotAsync();
-        await InterruptedAsync(command, "proof");
-        Assert.EndsWith("1 index not compared, because the original is not here", (await Lab.RestoreAsync(command)).Summary);
+        await InterruptedAsync(command, "verification");
+        Assert.EndsWith("1 index not compared, because the original is not available", (await Lab.RestoreAsync(command)).Summary);
         Assert.Equal((books, 4), (await Lab.DigestAsync("books"), await Lab.StartedCopiesAsync("books")));
     }
 
@@ -74,7 +74,7 @@ public sealed class RestoreTests : Story
         await Lab.UntilAsync(status => status.Health == HealthStatus.Green);
         await SetAsync(Allocation, "none");
 
-        var refused = await RefusedAsync("x-maps[0] starts on no node", Lab.RestoreAsync(command));
+        var refused = await RefusedAsync("x-maps[0] cannot start on any node", Lab.RestoreAsync(command));
 
         Assert.Contains(Lab.IsReal ? Allocation : "routing.allocation.enable", refused.Message);
         Assert.Equal(HealthStatus.Green, (await Lab.StatusAsync()).Health);
@@ -106,7 +106,7 @@ public sealed class RestoreTests : Story
 
         var restored = await Lab.RestoreAsync(["--restore-indices", "songs"]);
 
-        Assert.Contains(restored.Facts, fact => fact.Value == $"songs came back without {box}, which no node matches");
+        Assert.Contains(restored.Facts, fact => fact.Value == $"restored songs without the allocation filters that no node matches: {box}");
         Assert.Equal(songs, await Lab.DigestAsync("songs"));
     }
 
@@ -155,7 +155,7 @@ public sealed class RestoreTests : Story
         var former = (await Lab.LoginAsync(ClusterUse.Admin))!;
         await RotateAsync();
         var users = await UsersAsync();
-        // As on a cluster that an earlier release deployed.
+        // Simulate a cluster from an earlier release, which has no working rescue login.
         var (parameter, rescue) = (names.UserPassword("elastic-of-snapshot"), names.UserPassword("quorum-rescue-1"));
         var password = (await store.ReadAsync(rescue, default))!;
         await store.WriteSecretAsync(rescue, "unknown-to-the-nodes", overwrite: true, default);

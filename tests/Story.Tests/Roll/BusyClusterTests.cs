@@ -5,7 +5,7 @@ using Quorum.Stories.Real;
 
 namespace Quorum.Stories.Roll;
 
-/// <summary>Commands on a cluster that never rests: copies move, and snapshots take long.</summary>
+/// <summary>Tests commands on a busy cluster, where shards are relocating and snapshots take a long time.</summary>
 public sealed class BusyClusterTests : Story
 {
     internal static readonly RealTrial Trial = RealTrial.Of<BusyClusterTests>(
@@ -17,15 +17,21 @@ public sealed class BusyClusterTests : Story
     private const string RecoveryRate = "indices.recovery.max_bytes_per_sec";
     private const int Documents = 20;
 
-    /// <summary>It is switched off, so that the story's own moves are the only ones at its low rate.</summary>
+    /// <summary>Rebalancing is disabled, so that only the test's own shard moves run at the low recovery rate.</summary>
     private const string Rebalancing = "cluster.routing.rebalance.enable";
 
-    /// <summary>A real node shares its limit among all recoveries, so a lower one would hold up the roll's own.</summary>
+    /// <summary>
+    /// Real nodes get larger documents instead of a lower recovery rate, because a node shares that rate among all recoveries, including
+    /// the roll's.
+    /// </summary>
     private int DocumentBytes => Lab.IsReal ? 500_000 : 50_000;
 
     private int MoveSeconds => Lab.IsReal ? 60 : 3600;
 
-    /// <summary>The roll waits for its snapshot. The rollback's must still run when the node of its shard stops.</summary>
+    /// <summary>
+    /// How long each snapshot takes. The roll waits for the first snapshot. The second must still be running when the rollback stops the
+    /// node that holds its shard.
+    /// </summary>
     private (int Roll, int Rollback) SnapshotSeconds => Lab.IsReal ? (90, 900) : (20, 20);
 
     [Fact]
@@ -46,11 +52,11 @@ public sealed class BusyClusterTests : Story
         Assert.Equal(Lab.Revisions(before), Lab.Revisions(await Lab.TasksAsync()));
         Assert.Equal(Documents, (int)(await Lab.GetAsync($"/{Moved}/_count"))["count"]!);
 
-        // The rollback does not wait. It says so, and no command takes the snapshot that it has cut for a whole one.
+        // The rollback reports that it does not wait for the snapshot, and no command treats the interrupted snapshot as complete.
         var said = rollback.Output.ReplaceLineEndings(" ");
         Assert.Equal("PARTIAL", second);
         Assert.Contains("although a running snapshot will then lack shards", said);
-        Assert.Contains("snapshot second lacks shards, so the whole snapshot quorum-after-roll-", said);
+        Assert.Contains("snapshot second lacks shards, so the complete snapshot quorum-after-roll-", said);
         Assert.Matches("snapshot-age.*quorum-after-roll-", said);
 
         await File.WriteAllTextAsync(Lab.ConfigPath, good);
@@ -79,7 +85,7 @@ public sealed class BusyClusterTests : Story
     public async Task Upgrade_ResumedDaysAfterItsFirstRestart_KeepsItsFirstSnapshot()
     {
         Lab.Set("ElasticsearchVersion", NextVersion);
-        await Lab.RunAsync("Deploy", interruptAt: "back, recovered");
+        await Lab.RunAsync("Deploy", interruptAt: "rejoined and recovered");
         var first = Assert.Single(await UpgradeSnapshotsAsync());
         await Lab.PassAsync(TimeSpan.FromDays(2));
 
@@ -88,11 +94,11 @@ public sealed class BusyClusterTests : Story
         Assert.Equal([first], await UpgradeSnapshotsAsync());
     }
 
-    /// <summary>A workflow that went on without progress would start itself for ever.</summary>
+    /// <summary>If a run that made no progress requested another run, the workflow would restart itself forever.</summary>
     [Fact]
     public async Task Deploy_WhoseJobEnds_AsksForAnotherRunOnlyAfterARestart()
     {
-        // A run keeps five minutes back, and needs eight to begin a restart.
+        // A run keeps five minutes in reserve, and needs eight more to begin a restart.
         var tooShort = TimeSpan.FromMinutes(13);
         Lab.ConfigureRecovery("62mb");
         HashSet<bool> seen = [];
@@ -128,7 +134,9 @@ public sealed class BusyClusterTests : Story
         await Lab.MustAsync("Smoke --skip-rules zero-replicas");
     }
 
-    /// <summary>A roll cancels long moves by their target. That must cost no copy, and must never reach a primary.</summary>
+    /// <summary>
+    /// Checks that cancelling a shard move on its target node, as a roll does, loses no shard copy and cannot cancel a primary.
+    /// </summary>
     private async Task RequireThatACancelEndsOnlyTheMoveAsync()
     {
         var client = await Lab.ClientAsync();
@@ -152,8 +160,8 @@ public sealed class BusyClusterTests : Story
         ];
     }
 
-    /// <summary>Begins a snapshot, and keeps a primary moving until the work is done.</summary>
-    /// <returns>Also the state in which the snapshot has ended.</returns>
+    /// <summary>Starts a snapshot, and keeps relocating a primary shard until the work is done.</summary>
+    /// <returns>The work's result and the snapshot's final state.</returns>
     private async Task<(T Result, string State)> WhileBusyAsync<T>(string snapshot, int seconds, Func<Task<T>> work)
     {
         await LimitSnapshotsAsync($"{await FillAsync(Saved) / seconds}b");
@@ -179,8 +187,11 @@ public sealed class BusyClusterTests : Story
         return (result, state);
     }
 
-    /// <summary>Elasticsearch saves no primary while it moves, so the snapshot after the roll would wait for the slow move.</summary>
-    /// <returns>False until that snapshot has begun.</returns>
+    /// <summary>
+    /// Removes the recovery rate limit when the post-roll snapshot starts. Elasticsearch cannot snapshot a relocating primary, so the
+    /// snapshot would otherwise wait for the slow move.
+    /// </summary>
+    /// <returns>False until the post-roll snapshot has started.</returns>
     private async Task<bool> FinishMoveAfterRollAsync(ElasticsearchClient client)
     {
         try
@@ -193,12 +204,15 @@ public sealed class BusyClusterTests : Story
         }
         catch (ElasticsearchException)
         {
-            // The node that was asked has just stopped.
+            // The queried node has just stopped.
             return false;
         }
     }
 
-    /// <summary>The whole snapshot that follows a cut one would take half an hour at that rate.</summary>
+    /// <summary>
+    /// Removes the snapshot rate limit when the given snapshot finishes. Otherwise, the full snapshot that replaces an interrupted snapshot
+    /// would take half an hour.
+    /// </summary>
     /// <returns>False while the snapshot runs.</returns>
     private async Task<bool> LiftLimitAfterAsync(string snapshot, ElasticsearchClient client)
     {
@@ -211,12 +225,12 @@ public sealed class BusyClusterTests : Story
         }
         catch (ElasticsearchException)
         {
-            // The node that was asked has just stopped.
+            // The queried node has just stopped.
             return false;
         }
     }
 
-    /// <returns>True when it has begun a move of the primary to the slot without a copy.</returns>
+    /// <returns>True if the primary has started moving to the slot that has no copy of the shard.</returns>
     private async Task<bool> MoveAsync(ElasticsearchClient client)
     {
         try
@@ -237,12 +251,12 @@ public sealed class BusyClusterTests : Story
         }
         catch (ElasticsearchException)
         {
-            // The node that was asked, or one of the move, has just stopped.
+            // The queried node, or the move's source or target node, has just stopped.
             return false;
         }
     }
 
-    /// <returns>The bytes of its one shard, which do not compress.</returns>
+    /// <returns>The size in bytes of the index's only shard, whose random data does not compress.</returns>
     private async Task<long> FillAsync(string index)
     {
         const string shape = """{"settings":{"number_of_shards":1,"number_of_replicas":1},"mappings":{"dynamic":false}}""";

@@ -4,7 +4,9 @@ using Quorum.Models.Elasticsearch;
 
 namespace Quorum.Stories.Roll;
 
-/// <summary>A roll waits for ILM only when its stop would do harm, and never for a step that waits for the roll.</summary>
+/// <summary>
+/// A roll waits for ILM only if stopping a node would do harm. It never waits for an ILM step that is itself waiting for the roll.
+/// </summary>
 [Trait(Tier.Name, Tier.Ci)]
 public sealed class LifecycleStepTests : Story
 {
@@ -34,7 +36,7 @@ public sealed class LifecycleStepTests : Story
     {
         var shrink = new LifecycleAction(Model, Lab.World.Queue, await CreateAsync(replicas));
         Lab.Set("ElasticsearchVersion", "8.19.26");
-        await Lab.RunAsync(Deploy, interruptAt: "back, recovered");
+        await Lab.RunAsync(Deploy, interruptAt: "rejoined and recovered");
         Lab.World.Do(() => shrink.Shrink(Model.Cluster!.Nodes.MaxBy(node => node.Version)!.Id));
 
         await Lab.MustAsync(Deploy);
@@ -58,7 +60,10 @@ public sealed class LifecycleStepTests : Story
         Assert.Contains("never red", run.Output);
     }
 
-    /// <summary>The other copies could not return after a restart, so the stop of the pinned node would turn the index red.</summary>
+    /// <summary>
+    /// A failed shrink pins the index to one node, so copies on other nodes stay unassigned after a restart. Stopping the pinned node would
+    /// then turn the index red.
+    /// </summary>
     [Theory]
     [InlineData("Restart")]
     [InlineData("Rollback")]

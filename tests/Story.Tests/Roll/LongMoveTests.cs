@@ -3,7 +3,9 @@ using Quorum.Stories.Real;
 
 namespace Quorum.Stories.Roll;
 
-/// <summary>A node sends two copies at a time, so two long moves hold back every other recovery from it.</summary>
+/// <summary>
+/// A node runs only two outgoing recoveries at a time, so two long shard moves block all other recoveries from that node.
+/// </summary>
 public sealed class LongMoveTests : Story
 {
     internal static readonly RealTrial RecoveryTrial = RealTrial.Of<LongMoveTests>(
@@ -21,7 +23,10 @@ public sealed class LongMoveTests : Story
 
     private static readonly Move[] Moves = [new("es-b1", "es-c1", "es-a1"), new("es-c1", "es-a1", "es-b1"), new("es-a1", "es-b1", "es-c1")];
 
-    /// <summary>A real node pauses all its recoveries after each chunk of 512 KiB, so a very low rate outlasts a cancel.</summary>
+    /// <summary>
+    /// A real node throttles by pausing all recoveries after each 512 KiB chunk. At a very low rate, that pause would continue after the
+    /// move is cancelled.
+    /// </summary>
     private (int Documents, string Rate) Load => Lab.IsReal ? (240, "128kb") : (20, "4kb");
 
     [Fact]
@@ -42,7 +47,7 @@ public sealed class LongMoveTests : Story
         var run = await Lab.MustAsync($"Restart --slot-to-restart es-a1 {options}");
 
         var copies = await (await Lab.ClientAsync()).ShardsAsync(Lab.Cancellation);
-        Assert.Contains("cancel long moves", run.Output);
+        Assert.Contains("cancel long shard moves", run.Output);
         Assert.DoesNotContain(copies, copy => copy.Index == moves[0].Index && copy.NodeName == moves[0].To);
 
         foreach (var move in moves) await Lab.SendAsync("DELETE", $"/{move.Index}");
@@ -67,7 +72,8 @@ public sealed class LongMoveTests : Story
 
         await Lab.SendAsync("POST", $"/{index}/_flush");
 
-        // The replicas get the files of their primaries. Otherwise a real node that restarts at once would copy them all again.
+        // Allocate the replicas after the flush, so that they get the same files as their primaries. Otherwise, a real node that restarts
+        // right away would copy all files again.
         await Lab.SendAsync("PUT", $"/{index}/_settings", $$"""{"{{Included}}":"{{move.From}},{{move.Replica}}"}""");
         await Lab.SendAsync("GET", $"/_cluster/health/{index}?wait_for_status=green");
         await Lab.SendAsync("PUT", $"/{index}/_settings", $$"""{"{{Included}}":null}""");

@@ -4,7 +4,7 @@ using static Quorum.Stories.Snapshots.BackedUp;
 
 namespace Quorum.Stories.Roll;
 
-/// <summary>Rolls while the snapshots of two repositories take long. A second here stands for a minute of a large cluster.</summary>
+/// <summary>Tests rolls during slow snapshots to two repositories. One second here represents one minute on a large cluster.</summary>
 [Trait(Tier.Name, Tier.Ci)]
 public sealed class LongSnapshotTests : Story
 {
@@ -52,7 +52,7 @@ public sealed class LongSnapshotTests : Story
             await BeginAsync(number % 2 == 0 ? Backup : Own, $"scheduled-{number}");
         }
 
-        Assert.Contains("so the whole snapshot quorum-after-roll-", (await rolling).Output);
+        Assert.Contains("so the complete snapshot quorum-after-roll-", (await rolling).Output);
         Assert.DoesNotContain("PARTIAL", await StatesAsync(Own));
         Assert.Contains("PARTIAL", await StatesAsync(Backup));
         Assert.DoesNotContain("PARTIAL PARTIAL", await StatesAsync(Backup));
@@ -79,7 +79,7 @@ public sealed class LongSnapshotTests : Story
         }
         catch (ElasticsearchException away) when (away.IsTemporary)
         {
-            // The master is restarting. A policy misses its turn then too.
+            // The master is restarting. A real SLM policy would also miss this snapshot.
         }
     }
 

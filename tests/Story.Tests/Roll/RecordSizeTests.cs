@@ -1,9 +1,9 @@
 namespace Quorum.Stories.Roll;
 
-/// <summary>A record in SSM stays within its parameter, however much a command has to do.</summary>
+/// <summary>A command's progress record must fit into an SSM parameter, however much work the command has.</summary>
 public sealed class RecordSizeTests : Story
 {
-    /// <summary>The names of these snapshots are together as long as those of some 90 snapshots that a policy takes.</summary>
+    /// <summary>The snapshots have very long names, which in total take as much space as about 90 names from an SLM policy.</summary>
     [Fact]
     [Trait(Tier.Name, Tier.Ci)]
     public async Task Restore_FromManySnapshots_BringsEveryIndexBack()

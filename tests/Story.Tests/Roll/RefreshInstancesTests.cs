@@ -33,7 +33,7 @@ public sealed class RefreshInstancesTests : Story
         Assert.Equal(StageResult.Changed, deployed["ProvisionInfra"].Result);
         Assert.Equal(StageResult.Unchanged, deployed["RollService"].Result);
         var told = Assert.Single(deployed["RollService"].Next);
-        Assert.StartsWith("6 slots on an instance from before", told, StringComparison.Ordinal);
+        Assert.StartsWith("6 slots on an instance launched before", told, StringComparison.Ordinal);
         Assert.Contains("./build.sh RefreshInstances", told, StringComparison.Ordinal);
         Assert.Equal(tasks, await Lab.TasksAsync());
 
@@ -72,7 +72,7 @@ public sealed class RefreshInstancesTests : Story
         var (outcome, _) = await RefreshAsync(larger);
 
         Assert.Contains(
-            "./build.sh Deploy gives es-a1, es-a2, es-b1, es-b2, es-c1, es-c2 the memory of the larger instances", outcome.Next);
+            "to let es-a1, es-a2, es-b1, es-b2, es-c1, es-c2 use the memory of the larger instances, run ./build.sh Deploy", outcome.Next);
         var (deployed, _) = await Lab.DeployAsync(larger);
         Assert.Equal((StageResult.Changed, 0), (deployed["RollService"].Result, deployed["RollService"].Next.Count));
         Assert.Empty((await RefreshAsync(larger)).Outcome.Next);

@@ -13,7 +13,7 @@ using RollShape = Quorum.Rollout.Reshaping.Shape;
 
 namespace Quorum.Stories.Roll;
 
-/// <summary>The rehearsal reads the model directly. It must get the observation that the real adapter gets over HTTP.</summary>
+/// <summary>A rehearsal reads the simulated cluster directly, and must see the same state that a real roll reads over HTTP.</summary>
 [Trait(Tier.Name, Tier.Ci)]
 public sealed class RehearsalParityTests : Story
 {
@@ -62,7 +62,7 @@ public sealed class RehearsalParityTests : Story
         await CompareAsync("Restart --skip-rules no-snapshot-running", expected: [".Backups=second", ".SnapshotsInFlight=2"]);
     }
 
-    /// <param name="expected">These values show that the comparison has met the situation.</param>
+    /// <param name="expected">Values that must be observed, to prove that the intended situation occurred.</param>
     private async Task CompareAsync(string command, HashSet<string> expected, params string[] leaving)
     {
         var client = await Lab.ClientAsync();
@@ -112,7 +112,7 @@ public sealed class RehearsalParityTests : Story
         }
     }
 
-    /// <summary>It walks every property, so a new one is compared without an edit here.</summary>
+    /// <summary>Lists all property values by reflection, so that new properties are compared automatically.</summary>
     private static IEnumerable<string> Fields(object? value, string path, string owner = "") => value switch
     {
         double share => [$"{path}={share:0.000}{owner}"],

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Quorum.Stories.Roll;
 
-/// <summary>A cluster's way through several shapes, under the writes of clients that are not the pipeline's.</summary>
+/// <summary>Changes a cluster's node groups several times while external clients write to it.</summary>
 [FromNothing]
 [Trait(Tier.Name, Tier.Scheduled)]
 public sealed partial class ReshapeScenarioTests(ITestOutputHelper output) : Story
@@ -34,7 +34,7 @@ public sealed partial class ReshapeScenarioTests(ITestOutputHelper output) : Sto
           "warm": { "Roles": "data_warm", "PerZone": {{warm}}, "VolumeSize": 200 } }
         """.ReplaceLineEndings("");
 
-    /// <param name="slots">Afterwards, with ? for each zone's letter.</param>
+    /// <param name="slots">The slots expected after the change, with ? as a placeholder for each zone's letter.</param>
     private async Task ReshapeAsync(OutsideClients clients, string groups, int handovers, params string[] slots)
     {
         Lab.Copy.Configure(("NodeGroups", groups));

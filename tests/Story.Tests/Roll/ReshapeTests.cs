@@ -9,7 +9,7 @@ using Quorum.Stories.Real;
 
 namespace Quorum.Stories.Roll;
 
-/// <summary>Fewer slots, and other roles and other machines for slots that stay.</summary>
+/// <summary>Tests removing slots, and changing the roles and instance types of existing slots.</summary>
 [FromNothing]
 public sealed class ReshapeTests : Story
 {
@@ -86,7 +86,7 @@ public sealed class ReshapeTests : Story
     private async Task MastersComeAsync()
     {
         await Lab.InterruptAsync(Dedicated, "with its new roles");
-        await OtherCommandsWaitAsync(Dedicated, "will get other roles");
+        await OtherCommandsWaitAsync(Dedicated, "will change roles");
 
         var (_, rolled) = await Lab.DeployAsync(Dedicated);
 

@@ -6,13 +6,13 @@ using Quorum.Settings;
 
 namespace Quorum.Stories.Roll;
 
-/// <summary>What the tests that change a cluster's slots share.</summary>
+/// <summary>Helpers for tests that change a cluster's slots.</summary>
 internal static class Reshaping
 {
     public static Task<DeploymentPlan> PlanAsync(this Lab lab, QuorumSettings? settings = null) =>
         lab.OnClusterAsync((context, _) => new DeploymentPlanner(context).MakeAsync(null, default), settings);
 
-    /// <summary>Deploys until a step with these words is announced, and then does what Ctrl+C does.</summary>
+    /// <summary>Starts a deployment, and simulates Ctrl+C when a progress message contains the given words.</summary>
     public static async Task InterruptAsync(this Lab lab, QuorumSettings settings, string words, string item = "reshape")
     {
         using var interrupt = new CancellationTokenSource();

@@ -7,7 +7,7 @@ using Quorum.Stack.Graph;
 
 namespace Quorum.Stories.Roll;
 
-/// <summary>A plan that changes the volume of es-c1, held against a cluster.</summary>
+/// <summary>Tests the safety checks for an infrastructure plan that changes or deletes the volume of slot es-c1.</summary>
 public sealed class SlotGuardTests : Story
 {
     [Fact]
@@ -33,7 +33,7 @@ public sealed class SlotGuardTests : Story
         await guard.RequireAsync(Plan(OperationType.Update), Lab.Cancellation);
         var refusal = await Assert.ThrowsAsync<StageException>(() => guard.RequireAsync(Plan(OperationType.Delete), Lab.Cancellation));
 
-        Assert.Contains("cannot say whether that is safe", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("could not be queried to check whether that is safe", refusal.Message, StringComparison.Ordinal);
     }
 
     [Fact]

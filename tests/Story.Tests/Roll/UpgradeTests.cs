@@ -12,13 +12,13 @@ using Quorum.Stories.Restore;
 
 namespace Quorum.Stories.Roll;
 
-/// <summary>New versions, from end to end.</summary>
+/// <summary>Tests Elasticsearch version upgrades from start to finish.</summary>
 [Trait(Tier.Name, Tier.Ci)]
 public sealed class UpgradeTests : Story
 {
     /// <summary>
-    /// What a newer version has opened is not given back: one slot is down, the cluster serves, and each way out that the page names is
-    /// gone.
+    /// A failed upgrade is not rolled back automatically, because the newer version may have opened the data. One slot stays down while the
+    /// cluster serves requests. The test follows each recovery option in the runbook.
     /// </summary>
     [Fact]
     [FromNothing]
@@ -40,13 +40,13 @@ public sealed class UpgradeTests : Story
         page.Take("./build.sh Logs --profile prod --logs-of es-a1");
         Assert.Contains(await logs, line => line.Text.Contains("no.such.setting", StringComparison.Ordinal));
 
-        // Back, which Rollback refuses as long as the new version is the configured one.
+        // Try to roll back. Rollback refuses as long as the new version is configured.
         var refused = await Assert.ThrowsAnyAsync<StageException>(() => Lab.RollbackAsync());
         Assert.Contains("an older version cannot use its data path", refused.Message);
         Assert.Equal(page.Take("./build.sh Rollback --profile prod --allow-versions downgrade"), refused.Commands()[0]);
         await BackAsync("./build.sh Rollback --profile prod --allow-versions downgrade");
 
-        // A rollback stands until the configuration changes, so the team tries another one.
+        // A rollback stays in effect until the configuration changes, so the test deploys a different broken configuration.
         Lab.Configure("no.such.setting: false");
         slot = await HaltAsync();
         await RestoreElsewhereAsync();
@@ -67,7 +67,7 @@ public sealed class UpgradeTests : Story
             var ended = await Assert.ThrowsAsync<RollEndedException>(() => Lab.DeployAsync(Lab.By(deploy)));
             Assert.Equal("halted", ended.Report.Outcome);
             Assert.Contains("8.17.2", ended.Message);
-            string[] ways = ["(1) forward", "(2) back, if", "(3) wipe and rebuild", "(4) restore the snapshot"];
+            string[] ways = ["(1) fix forward", "(2) roll back, if", "(3) wipe and rebuild", "(4) restore the snapshot"];
             Assert.All(ways, way => Assert.Contains(way, ended.Report.WayOut));
             Assert.Equal(deploy, ended.Commands()[0]);
             printed = ended.Commands();
@@ -122,7 +122,7 @@ public sealed class UpgradeTests : Story
         }
     }
 
-    /// <summary>7.17 → 8.19 → 9.5, with an index that 7.17 made and nobody touched since.</summary>
+    /// <summary>Upgrades 7.17 → 8.19 → 9.5 with an index that was created by 7.17 and never changed since.</summary>
     [Fact]
     [FromNothing]
     public async Task NewMajor_WithAnIndexTooOldForIt_IsRefusedBeforeAnythingStopsAndRollsOnceTheIndexIsReadOnly()
@@ -133,7 +133,7 @@ public sealed class UpgradeTests : Story
         var before = await Lab.TasksAsync();
         var next = To(Lab, "9.5.7");
 
-        // The preview asks what the deployment asks.
+        // The preview runs the same checks as the deployment.
         var preview = await Assert.ThrowsAsync<StageException>(
             () => Lab.OnClusterAsync((context, _) => new RollServiceCommand().PreviewOnAsync(context), next));
         var plan = await Lab.OnClusterAsync(
@@ -141,7 +141,8 @@ public sealed class UpgradeTests : Story
         var refused = await Assert.ThrowsAsync<StageException>(() => Lab.DeployAsync(next));
 
         Assert.All(
-            [preview.Message, plan.Roll, refused.Message], text => Assert.Contains("index logs-2021 was made by 7.x", text));
+            [preview.Message, plan.Roll, refused.Message],
+            text => Assert.Contains("index logs-2021 was created by Elasticsearch 7.x", text));
         Assert.Contains("PUT /<index>/_block/write", refused.WayOut);
         Assert.Equal(before, await Lab.TasksAsync());
 
@@ -150,7 +151,7 @@ public sealed class UpgradeTests : Story
         var (outcomes, rolled) = await Lab.DeployAsync(next);
 
         Assert.Equal("completed", rolled.Report!.Outcome);
-        Assert.Contains(outcomes["RollService"].Facts, fact => fact.Value == "every index starts with 9.x");
+        Assert.Contains(outcomes["RollService"].Facts, fact => fact.Value == "every index is compatible with 9.x");
         Assert.Equal(2, await Lab.StartedCopiesAsync("logs-2021"));
     }
 

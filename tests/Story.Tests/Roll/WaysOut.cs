@@ -4,11 +4,11 @@ using Quorum.Reporting;
 
 namespace Quorum.Stories.Roll;
 
-/// <summary>Does what a way out says, as a person who copies it from the terminal.</summary>
+/// <summary>Follows the next step that an error suggests, like a user who copies it from the terminal.</summary>
 internal static partial class WaysOut
 {
     /// <param name="typed">The arguments of the run that failed.</param>
-    /// <returns>The arguments of each printed command that does more than show a page.</returns>
+    /// <returns>The arguments of each suggested command, except Docs commands.</returns>
     public static IReadOnlyList<string[]> Commands(this StageException failed, params string[] typed) =>
         PrintedAdvice.AllCommands(NextCommand.For(failed.WayOut, Lab.DefaultProfile, typed));
 

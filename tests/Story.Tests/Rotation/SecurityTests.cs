@@ -116,7 +116,7 @@ public sealed class SecurityTests : Story
             {
                 seen |= $"{step.Item}: {step.State}".Contains(mark, StringComparison.Ordinal);
                 if (seen && (mark.StartsWith("passwords", StringComparison.Ordinal) || step.State.EndsWith(
-                    "back, recovered", StringComparison.Ordinal)))
+                    "rejoined and recovered", StringComparison.Ordinal)))
                     interrupt.Cancel();
             }));
             Assert.True(seen, mark);
@@ -144,7 +144,7 @@ public sealed class SecurityTests : Story
         // A rotation is no deployment, and its former certificates do not exist any more.
         var tasks = await Lab.TasksAsync();
         var back = await Assert.ThrowsAsync<StageException>(() => Lab.RollbackAsync());
-        Assert.Contains("new certificates and new instances are not taken back", back.Message, StringComparison.Ordinal);
+        Assert.Contains("new certificates and new instances are not rolled back", back.Message, StringComparison.Ordinal);
         Assert.Equal(tasks, await Lab.TasksAsync());
 
         await Lab.SmokeAsync(direct);

@@ -12,7 +12,7 @@ using Quorum.Verification;
 
 namespace Quorum.Stories.Running;
 
-/// <summary>A failure prints a command; the test runs it, and the failure is gone.</summary>
+/// <summary>Each test causes a failure, runs the command that the error suggests, and checks that the problem is fixed.</summary>
 [Trait(Tier.Name, Tier.Ci)]
 public sealed class AdviceTests : Story
 {
@@ -23,15 +23,15 @@ public sealed class AdviceTests : Story
         await UpAsync("simulated");
         await Lab.FollowAsync(await RefusedAsync("Nothing is provisioned", Lab.StatusAsync));
         var undeployed = await RefusedAsync("is not deployed", RefreshAsync);
-        Assert.Equal(undeployed.Commands(), (await RefusedAsync("No slot runs yet", () => RotateAsync(Lab))).Commands());
+        Assert.Equal(undeployed.Commands(), (await RefusedAsync("No slot is running yet", () => RotateAsync(Lab))).Commands());
         await Lab.FollowAsync(undeployed);
         await RefreshAsync();
 
-        var plan = await Lab.FollowAsync(await RefusedAsync("no roll to take back", () => Lab.RollbackAsync()));
+        var plan = await Lab.FollowAsync(await RefusedAsync("nothing to roll back", () => Lab.RollbackAsync()));
         Assert.Contains("nothing to build or push", plan.Output, StringComparison.Ordinal);
 
         await new LocalDownCommand(Forget: false).RunOnAsync(Lab.Settings, Lab.Clock);
-        await Lab.FollowAsync(await RefusedAsync("does not run", Lab.StatusAsync));
+        await Lab.FollowAsync(await RefusedAsync("is not running", Lab.StatusAsync));
         var runtime = await RefusedAsync("LocalRuntime = containers", () => UpAsync("containers"));
         string[] typed = ["LocalUp", "--local-runtime", "containers"];
         await Lab.FollowAsync(runtime, typed);

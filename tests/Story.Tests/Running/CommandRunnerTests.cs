@@ -17,20 +17,20 @@ using Quorum.Status;
 
 namespace Quorum.Stories.Running;
 
-/// <summary>What holds for every command. The commands are found by reflection, so a new one is covered as soon as it exists.</summary>
+/// <summary>Tests rules that apply to every command. Commands are found by reflection, so new commands are covered automatically.</summary>
 public sealed class CommandRunnerTests : Story
 {
     private static readonly string[] ReadingVerbs =
         ["Get", "Describe", "List", "BatchGet", "BatchCheck", "Filter", "AssumeRole", "Decrypt"];
 
-    // A nested one only adapts the arguments of a released class.
+    // Nested command types are skipped, because they only adapt the arguments of a public class from an earlier release.
     private static readonly Type[] Types =
     [
         .. typeof(Command).Assembly.GetTypes()
             .Where(type => type.IsSubclassOf(typeof(Command)) && type is { IsAbstract: false, IsNested: false }),
     ];
 
-    /// <summary>A cluster with Kibana, and with the index, the snapshot and the file that the examples name.</summary>
+    /// <summary>A cluster with Kibana, plus the index, snapshot and file that the commands' examples refer to.</summary>
     internal override Shape Shape => Shape.Empty.Then("library", FillLibraryAsync);
 
     [Fact]
@@ -42,7 +42,7 @@ public sealed class CommandRunnerTests : Story
             .Select(property => property.Name);
         var commands = new TargetCommands(Given.Read("")).Of(targets);
 
-        // Deploy only names other targets, and Docs runs before there are settings.
+        // Two targets have no command class: Deploy only depends on other targets, and Docs runs before the settings are read.
         Assert.Equal(["Deploy", "Docs"], targets.Except(commands.Select(command => command.Name)).Order());
         Assert.Equal(Types.OrderBy(type => type.Name), commands.Select(command => command.GetType()).OrderBy(type => type.Name));
     }
@@ -56,7 +56,9 @@ public sealed class CommandRunnerTests : Story
                 : typeof(string),
             option.ParameterType));
 
-    /// <summary>The compiler checks that a parameter exists. This checks that each option gets the one of its name.</summary>
+    /// <summary>
+    /// Checks that each option receives the build parameter of the same name. The compiler only checks that the parameter exists.
+    /// </summary>
     [Fact]
     public void Option_OfEveryCommand_HasTheValueOfItsOwnParameter()
     {
@@ -91,7 +93,7 @@ public sealed class CommandRunnerTests : Story
         Assert.Empty(writes);
     }
 
-    /// <summary>A command cannot get past the lock by saying that it only reads.</summary>
+    /// <summary>A command that is declared read-only skips the lock, so it must not change anything.</summary>
     [Fact]
     [NeedsProcess("the port of Kibana")]
     public async Task Command_ThatOnlyReadsBesideAHeldLock_RunsAndWritesNothing()
@@ -101,7 +103,7 @@ public sealed class CommandRunnerTests : Story
 
         var writes = await BesideAHeldLockAsync(() => Task.WhenAll(reading.Select(command => RunAsync(command))));
 
-        // Verify proves that the nodes may write to the snapshot repository, and a task to its log.
+        // These writes are expected: Verify checks that nodes can write to the snapshot repository, and that tasks can write logs.
         Assert.Equal(
             ["cluster:admin/repository/verify", "logs:CreateLogStream", "logs:PutLogEvents"],
             writes.Select(write => write.Split(' ')[0]).Distinct().Order());
@@ -125,11 +127,12 @@ public sealed class CommandRunnerTests : Story
 
         Assert.Empty(writes);
         Assert.Equal(files, Lab.Copy.Inputs());
-        // These have no dry run, no snapshots to move, no roll to take back, no packages to update from, and no slot that is out.
+        // These commands are expected to fail. Connect has no dry run, MoveIn has no snapshots, Rollback has nothing to roll back, Update
+        // has no packages, and WipeSlot finds no slot that is out of the cluster.
         Assert.Equal(["Connect", "MoveIn", "Rollback", "Update", "WipeSlot"], refused.Order());
     }
 
-    /// <summary>The check above can fail: it sees the writes of a real run, to AWS and to the nodes.</summary>
+    /// <summary>Proves that the other tests' write detection works, for writes both to AWS and to the nodes.</summary>
     [Fact]
     public async Task Writes_OfASnapshot_AreSeen()
     {
@@ -139,7 +142,7 @@ public sealed class CommandRunnerTests : Story
         Assert.Contains("cluster:admin/snapshot/create", writes);
     }
 
-    /// <summary>With <c>auto</c> left in its settings, a command would make other task definitions than <c>Deploy</c>.</summary>
+    /// <summary>If a command left LocalRuntime as <c>auto</c>, it would create different task definitions than <c>Deploy</c>.</summary>
     [Fact]
     [Trait(Tier.Name, Tier.Ci)]
     public async Task Settings_OfEveryCommandThatChangesTheCluster_HaveTheRuntimeOfTheEmbeddedAws()
@@ -152,7 +155,7 @@ public sealed class CommandRunnerTests : Story
         {
             var display = new ConsoleDisplay(console, console);
             await using var runner = new CommandRunner(given, Lab.Clock, [command], display) { DryRun = true };
-            // Some refuse their example, which does not matter here.
+            // Some commands fail with their example options, which does not matter here.
             _ = await Record.ExceptionAsync(() => runner.RunAsync(command, default));
             runtimes[command.Name] = runner.Context.Settings.LocalRuntime;
         }
@@ -160,7 +163,7 @@ public sealed class CommandRunnerTests : Story
         Assert.Contains("RotateSecrets", runtimes.Keys);
         Assert.DoesNotContain(runtimes, command => command.Value != "simulated");
 
-        // The stages of Deploy follow LocalUp, and would look for a Docker engine without it.
+        // Deploy's stages are skipped. They normally run after LocalUp, and would search for a Docker engine if run alone.
         static bool ActsOnTheCluster(Command command) =>
             command.Effect == Effect.ChangesCluster && command is not (RollServiceCommand or PushToEcrCommand);
     }
@@ -196,7 +199,7 @@ public sealed class CommandRunnerTests : Story
         }
     }
 
-    /// <summary>Each command with the options of its own example, as the build reads them.</summary>
+    /// <summary>Returns every command, configured with the options from its own example.</summary>
     private List<Command> Examples() =>
     [
         .. from type in Types
@@ -234,7 +237,7 @@ public sealed class CommandRunnerTests : Story
         return writes.Where(write => !write.EndsWith("/roll/lock", StringComparison.Ordinal));
     }
 
-    /// <summary>What the embedded AWS and the nodes were asked to change during the work.</summary>
+    /// <summary>Runs the work, and returns the write requests that the embedded AWS and the nodes received meanwhile.</summary>
     private async Task<List<string>> WritesAsync(Func<Task> work)
     {
         using var http = new LocalAccessKey(Lab.Settings.LocalKeyFile).Client();
@@ -261,7 +264,7 @@ public sealed class CommandRunnerTests : Story
         await lab.MustAsync("Snapshot");
     }
 
-    /// <summary>It goes on until it is stopped.</summary>
+    /// <summary>A command that keeps running until it is cancelled.</summary>
     private sealed record Stalled(Func<Task> Meanwhile) : Command
     {
         public override string Name => nameof(Stalled);

@@ -5,7 +5,7 @@ using Quorum.Rollout;
 
 namespace Quorum.Stories.Running;
 
-/// <summary>ECS does not check the cluster's lock, so a run that may have lost it must not send its changes.</summary>
+/// <summary>ECS does not enforce Quorum's cluster lock, so a run that may have lost the lock must stop sending changes.</summary>
 public sealed class LostLockTests : Story
 {
     [Fact]

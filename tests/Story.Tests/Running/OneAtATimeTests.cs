@@ -17,7 +17,7 @@ public sealed class OneAtATimeTests : Story
 
     private string LockName => $"{Lab.Settings.ParameterPath}/roll/lock";
 
-    /// <summary>The roll waits for a replica, and the other commands are tried meanwhile.</summary>
+    /// <summary>Tries other commands while a roll is waiting for a replica.</summary>
     [Fact]
     [NeedsProcess("runs that are processes of their own, as a colleague's would be")]
     public async Task Deploy_WithOthersTrying_HoldsTheLockOnceAndTheyChangeNothing()
@@ -37,7 +37,10 @@ public sealed class OneAtATimeTests : Story
         Assert.Equal(1, releases);
     }
 
-    /// <summary>Between two sets a cluster is green, and a roll for new certificates keeps the image: only the lock tells of it.</summary>
+    /// <summary>
+    /// Sometimes only the lock shows that a roll is in progress: the cluster is green between restarts, and a roll for new certificates
+    /// does not change the image.
+    /// </summary>
     [Theory]
     [InlineData("Drill")]
     [InlineData("RotateSecrets")]
@@ -78,7 +81,7 @@ public sealed class OneAtATimeTests : Story
         Assert.Equal(1, releases);
     }
 
-    /// <summary>How often the lock was freed, by the versions of its parameter.</summary>
+    /// <summary>Counts how often the lock was released during the work, using the version history of its SSM parameter.</summary>
     private async Task<int> ReleasesDuringAsync(Func<Task> work)
     {
         using var aws = new AwsClients(Lab.Settings);
@@ -103,7 +106,7 @@ public sealed class OneAtATimeTests : Story
             copy.StartOf(null, ["Drill", "--drill-kind", "node"]),
             copy.StartOf(null, ["RotateSecrets"]),
         ];
-        // A run in another process namespace is like one on another machine of the same name.
+        // A run in another PID namespace simulates a different machine with the same host name.
         if (ProcessRun.OnPath("unshare") is { } unshare
             && (await ProcessRun.RunAsync(ProcessRun.Start(unshare, copy.Root, [.. Unshare, "true"], null))).ExitCode == 0)
         {

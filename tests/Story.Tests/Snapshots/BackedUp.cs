@@ -39,13 +39,13 @@ internal static class BackedUp
         }
     }
 
-    /// <summary>Each day's retention runs, and each policy takes one snapshot a day.</summary>
+    /// <summary>Advances the clock one day at a time. Each day, snapshot retention runs and each policy takes one snapshot.</summary>
     public static async Task PassDaysAsync(this Lab lab, int days)
     {
         for (var day = 0; day < days; day++) await lab.PassAsync(TimeSpan.FromDays(1));
     }
 
-    /// <summary>Makes a profile with an embedded AWS of its own. It has the first profile's settings, except for these.</summary>
+    /// <summary>Creates a profile with its own embedded AWS. The given settings override those of the first profile.</summary>
     public static void AddProfile(this Lab lab, string profile, params (string Name, string Value)[] settings)
     {
         var parameters = new JsonObject { ["LocalPort"] = $"{TestPorts.Free()}" };

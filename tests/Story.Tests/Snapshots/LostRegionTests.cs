@@ -4,7 +4,9 @@ using static Quorum.Stories.Snapshots.BackedUp;
 
 namespace Quorum.Stories.Snapshots;
 
-/// <summary>The first embedded AWS is gone, and the runbook makes a cluster with the data from the backup and the checkout.</summary>
+/// <summary>
+/// Simulates a lost region by removing the embedded AWS, then follows the runbook to rebuild the cluster from the backup and the checkout.
+/// </summary>
 public sealed class LostRegionTests : Story
 {
     internal const string Runbook = "region-lost";
@@ -31,7 +33,7 @@ public sealed class LostRegionTests : Story
         Assert.Equal(oldFiles, FilesOf(oldFolder.Single()));
         Assert.DoesNotContain(ofNew, name => name.Contains("-nightly-2026.12.02", StringComparison.Ordinal));
 
-        // The old region comes back, and its cluster goes on with its schedule and its retention.
+        // The old region recovers, and its cluster resumes taking and expiring snapshots.
         var newFolder = Directory.GetDirectories(Path.GetDirectoryName(oldFolder[0])!).Except(oldFolder).Single();
         await Lab.MustAsync("LocalDown");
         var newFiles = FilesOf(newFolder);
@@ -84,8 +86,8 @@ public sealed class LostRegionTests : Story
         await lab.FillAsync(Lab.Books, Lab.BookCount, replicas: 1);
         await lab.MustAsync("Snapshot");
 
-        Assert.Contains($"in {Backup}: books came back", (await lab.MustAsync("RestoreDrill")).Output, StringComparison.Ordinal);
-        Assert.Contains($"a restore from {Backup} would lose", (await lab.MustAsync("Status")).Output, StringComparison.Ordinal);
+        Assert.Contains($"in {Backup}: books was restored", (await lab.MustAsync("RestoreDrill")).Output, StringComparison.Ordinal);
+        Assert.Contains($"the newest complete snapshot in repository {Backup} is ", (await lab.MustAsync("Status")).Output);
         Assert.Contains("RollService      Unchanged", (await lab.MustAsync("Deploy")).Output, StringComparison.Ordinal);
         await (await lab.ClientAsync()).ReloadSynonymsAsync([Lab.Books], lab.Cancellation);
         return new($"{Lab.BookCount} documents came back from each; policies: {string.Join(", ", await lab.PoliciesAsync())}");
@@ -96,7 +98,7 @@ public sealed class LostRegionTests : Story
         await lab.MustAsync("Application --application-name shop");
         var (orders, books) = (await lab.FillAsync(Orders, count: 40), await lab.DigestAsync(Lab.Books));
 
-        // The real test nodes store a policy, but do not carry it out.
+        // The real test nodes store SLM policies, but do not run them.
         if (lab.IsReal) await lab.MustAsync("Snapshot");
         else await lab.PassAsync(Interval);
 
@@ -115,7 +117,7 @@ public sealed class LostRegionTests : Story
 
         Assert.Empty(page.NotRun);
         Assert.Equal("eu-west-3", lab.Settings.Region);
-        Assert.Contains("This does not come back", restored.Output.Split("Snapshot quorum-")[0], StringComparison.Ordinal);
+        Assert.Contains("Not restored: data written after", restored.Output.Split("Snapshot quorum-")[0], StringComparison.Ordinal);
         Assert.Equal((orders, books), (await lab.DigestAsync(Orders), await lab.DigestAsync(Lab.Books)));
         var counted = await lab.MustAsync($"Curl /{Orders}/_count --curl-as shop");
         Assert.Matches($"\"count\" ?: ?{orders.Count}", counted.Output);

@@ -9,8 +9,8 @@ using static Quorum.Stories.Snapshots.BackedUp;
 namespace Quorum.Stories.Snapshots;
 
 /// <summary>
-/// The repository that Quorum registers on AWS, the applied roles and the printed policies, against the model of a bucket in another
-/// region and account. S3 itself does not run.
+/// Checks Quorum's repository settings, IAM roles and suggested policies against a simulated bucket in another region and account. Real S3
+/// is not used.
 /// </summary>
 public sealed class OtherAccountTests : Story
 {
@@ -47,7 +47,7 @@ public sealed class OtherAccountTests : Story
         var failure = await Record.ExceptionAsync(() => snapshots.EnsureAsync(Lab.Quiet, default));
 
         if (lacking == "nothing") Assert.True((await snapshots.TakeAsync("manual", null, Lab.Quiet, default)).Complete);
-        else Assert.Contains("Verify writes the policies", Assert.IsType<StageException>(failure).WayOut, StringComparison.Ordinal);
+        else Assert.Matches(@"generate the policies .* with \./build\.sh Verify", Assert.IsType<StageException>(failure).WayOut);
     }
 
     [Fact]
@@ -70,7 +70,7 @@ public sealed class OtherAccountTests : Story
             allowed);
         Assert.True(AsPrinted.Allows(RoleOf("deploy"), "s3:GetBucketVersioning", ArnOf("")));
 
-        // In the same account a role's own policy would be enough, so only the bucket's deny holds a role that was given too much.
+        // Within one account, a role's own policy is enough for access, so only the bucket policy's Deny stops an overprivileged role.
         var tooMuch = RoleOf("deploy") with { Policies = [AllOfS3], Boundary = null };
         var sameAccount = AsPrinted with { Account = Lab.Settings.AccountId };
         Assert.All(final, action => Assert.False(sameAccount.Allows(tooMuch, $"s3:{action}", ArnOf(""))));

@@ -5,7 +5,7 @@ using static Quorum.Stories.Snapshots.BackedUp;
 
 namespace Quorum.Stories.Snapshots;
 
-/// <summary>A restore as of a time never has a write from after that time, and no later snapshot could have done as well.</summary>
+/// <summary>A restore with --restore-before uses the newest snapshot that cannot contain a write from after the given time.</summary>
 public sealed class RestoreTimeTests : Story
 {
     internal override Shape Shape => BackedUp.Shape;
@@ -25,7 +25,7 @@ public sealed class RestoreTimeTests : Story
         var frequent = (await Lab.SnapshotsAsync(Own)).FindAll(snapshot => $"{snapshot["metadata"]?["policy"]}" == "quorum-frequent");
         foreach (var (place, snapshot) in frequent.Index().Skip(1))
         {
-            // The mistake comes in the second in which a snapshot begins, or at any time before the next one.
+            // The requested time is either the second in which a snapshot starts, or a random time before the next snapshot.
             var began = DateTimeOffset.FromUnixTimeSeconds((long)snapshot["start_time_in_millis"]! / 1000);
             var isLast = place == frequent.Count - 1;
             var (time, meant) = place == 1 || isLast ? (began, frequent[place - 1]) : (began.AddSeconds(2 + chance.Next(1700)), snapshot);
@@ -49,7 +49,8 @@ public sealed class RestoreTimeTests : Story
 
         Assert.Contains("lies in the future", (await Lab.RunAsync(words)).Output, StringComparison.Ordinal);
         var early = await Lab.RunAsync([.. words[..^1], "2020-01-31T14:05Z"]);
-        Assert.Contains("no snapshot in quorum ended before 2020-01-31 14:05:00 UTC. The oldest ended at", early.Output);
+        Assert.Contains(
+            "no snapshot in repository quorum finished before 2020-01-31 14:05:00 UTC. The oldest snapshot finished at", early.Output);
 
         await Lab.PassAsync(TimeSpan.FromDays(70));
         await Lab.MustAsync(words);

@@ -9,14 +9,14 @@ using static Quorum.Testing.PromiseBrokenException;
 namespace Quorum.Stories.Snapshots;
 
 /// <summary>
-/// On a busy cluster that is rolled, each repository always has a recent whole snapshot, and keeps few. No alarm or smoke test
-/// says otherwise, and nothing lists all snapshots.
+/// Checks that each repository always has a recent complete snapshot and a limited number of snapshots, even while a busy cluster is
+/// rolled. Alarms and smoke tests must report no false failure, and no request may list all snapshots.
 /// </summary>
 public sealed class SnapshotLawTests(ITestOutputHelper output) : Story
 {
     private const int StepsADay = 48;
 
-    /// <summary>Just before its retention runs, a repository has 3 days of frequent snapshots. The others are far fewer.</summary>
+    /// <summary>Just before retention runs, a repository has 3 days of frequent snapshots, plus far fewer from other policies.</summary>
     private const int MostKept = (3 * StepsADay) + 100, MostListed = 12;
 
     private static readonly string[] Repositories = [Own, Backup], Alarms = ["snapshot-age", "snapshot-late", "backup-late"];
@@ -60,8 +60,8 @@ public sealed class SnapshotLawTests(ITestOutputHelper output) : Story
         var smoke = await Lab.RunAsync("Smoke");
 
         Assert.StartsWith($"{repository} has", broken.Message, StringComparison.Ordinal);
-        Assert.Matches($@"Smoke failed: snapshot-age: {repository}/\S+ is [\d.]+ h old, allowed 2 h", smoke.Output);
-        Assert.Contains("which is more than planned", (await Lab.MustAsync("Status")).Output, StringComparison.Ordinal);
+        Assert.Matches($@"Smoke failed: snapshot-age: {repository}/\S+ is [\d.]+ h old, but the limit is 2 h", smoke.Output);
+        Assert.Contains("which is older than the schedule allows", (await Lab.MustAsync("Status")).Output, StringComparison.Ordinal);
         await Lab.MustAsync(PrintedAdvice.First(smoke.Output)!.Commands[0]);
         await Lab.UntilAlarmAsync(alarm, "OK");
         Assert.Contains($"{repository}-frequent", await Lab.PoliciesAsync());
@@ -79,11 +79,11 @@ public sealed class SnapshotLawTests(ITestOutputHelper output) : Story
             var rollsAt = day % daysBetweenRolls == 0 ? chance.Next(StepsADay) : -1;
             for (var step = 0; step < StepsADay; step++)
             {
-                // In a long story the weather blows for two hours around each roll, and in one of twelve other half hours.
+                // In a multi-day scenario, background load runs for two hours around each roll, and for a twelfth of the remaining time.
                 var isNearARoll = rollsAt >= 0 && Math.Abs(step - rollsAt) <= 2;
                 weather.IsCalm = days > 1 && !isNearARoll && chance.Next(12) > 0;
 
-                // A roll begins while the first repository's snapshot runs, and shortly before the second's.
+                // A roll begins during a snapshot to the first repository, and shortly before a snapshot to the second.
                 await PassToTheNextSnapshotsAsync(early: TimeSpan.FromSeconds(step == rollsAt ? 10 + chance.Next(60) : 0));
                 if (step == rollsAt) await RollAsync(++rolls);
                 while (Repositories.Any(repository => Taken(repository).Exists(snapshot => snapshot.EndedAt is null))) await LookAsync();
@@ -98,7 +98,7 @@ public sealed class SnapshotLawTests(ITestOutputHelper output) : Story
         output.WriteLine($"{rolls} rolls, {_partial.Count} partial; the greatest age was {Durations.Text(_greatestAge)}; kept: {kept}");
     }
 
-    /// <summary>The second repository's policy starts at 10 and 40 minutes past the hour.</summary>
+    /// <summary>Advances the clock to the second repository's next snapshot, at 10 or 40 minutes past the hour.</summary>
     private Task PassToTheNextSnapshotsAsync(TimeSpan early)
     {
         var sinceLast = TimeSpan.FromTicks((Lab.Clock.Now - TimeSpan.FromMinutes(10)).UtcTicks % Interval.Ticks);
@@ -114,7 +114,10 @@ public sealed class SnapshotLawTests(ITestOutputHelper output) : Story
         return Lab.Clock.Delay(TimeSpan.FromSeconds(5), Lab.Cancellation);
     }
 
-    /// <summary>One snapshot may be cut short by a roll, so the law allows two intervals and the time that a snapshot takes.</summary>
+    /// <summary>
+    /// Checks the snapshots' age and the alarms. A roll may interrupt one snapshot, so the age limit is two intervals plus the duration of
+    /// a snapshot.
+    /// </summary>
     private void Judge(TimeSpan ahead)
     {
         foreach (var repository in Repositories)
@@ -136,7 +139,10 @@ public sealed class SnapshotLawTests(ITestOutputHelper output) : Story
         Assert.Contains("3 slots rolled", (await Lab.MustAsync("Deploy")).Output, StringComparison.Ordinal);
     }
 
-    /// <summary>The weather's own snapshots have no policy, so it is this story that deletes them.</summary>
+    /// <summary>
+    /// Checks that few snapshots are kept and listed. The background load's snapshots are deleted first, because no retention policy covers
+    /// them.
+    /// </summary>
     private async Task RequireFewAsync()
     {
         await Lab.SendAsync("DELETE", $"/_snapshot/{Own}/{Weather.Prefix}*");
@@ -148,7 +154,7 @@ public sealed class SnapshotLawTests(ITestOutputHelper output) : Story
             Require(Taken(repository).Count <= MostKept, $"{repository} keeps {Taken(repository).Count} snapshots");
     }
 
-    /// <summary>Returns the snapshots of the whole cluster, as the model has them.</summary>
+    /// <summary>Returns the full-cluster snapshots, read directly from the simulator.</summary>
     private List<Snapshot> Taken(string repository) => Lab.World.Do(() => Nodes.Model.Cluster!.Repositories[repository].Snapshots
         .FindAll(snapshot => snapshot.Name.StartsWith("quorum-", StringComparison.Ordinal)));
 }

@@ -4,7 +4,9 @@ using static Quorum.Stories.Snapshots.BackedUp;
 
 namespace Quorum.Stories.Snapshots;
 
-/// <summary>A cluster that begins with the nightly snapshot of the former releases, and follows the pages.</summary>
+/// <summary>
+/// Follows the documentation to change the snapshot settings of a cluster that has only nightly snapshots, as in earlier releases.
+/// </summary>
 public sealed class SnapshotSettingsTests : Story
 {
     internal override Shape Shape => Shape.Settled;
@@ -20,10 +22,10 @@ public sealed class SnapshotSettingsTests : Story
         foreach (var command in page.Commands) await Lab.MustAsync(page.Take(command));
         await Lab.PassAsync(Interval);
 
-        Assert.Contains("snapshots: a restore from quorum would lose the last ", Lab.Printed, StringComparison.Ordinal);
+        Assert.Contains("snapshots: the newest complete snapshot in repository quorum is ", Lab.Printed, StringComparison.Ordinal);
         Assert.Equal(["quorum-frequent", "quorum-monthly", "quorum-nightly"], await Lab.PoliciesAsync());
 
-        // A command at a desk follows what is deployed, whatever that checkout says.
+        // A command on a workstation uses the deployed settings, even if the local checkout has different settings.
         Lab.Set("InfraOptions", "");
         await Lab.MustAsync("Snapshot");
         Assert.Equal("35d", $"{(await Lab.GetAsync("/_slm/policy"))["quorum-nightly"]!["policy"]!["retention"]!["expire_after"]}");
@@ -47,8 +49,8 @@ public sealed class SnapshotSettingsTests : Story
 
         Assert.Contains("The policy of acme-backups needs the statements in artifacts/backup/bucket-policy.json.", Lab.Printed);
         Assert.Contains("WritesOnlyItsOwnFolder", File.ReadAllText(Lab.At("artifacts/backup/bucket-policy.json")));
-        Assert.Contains($"in {Backup}: books came back from quorum-first-", Lab.Printed);
-        Assert.Contains($"snapshots: a restore from {Backup} would lose the last ", Lab.Printed);
+        Assert.Contains($"in {Backup}: books was restored from snapshot quorum-first-", Lab.Printed);
+        Assert.Contains($"snapshots: the newest complete snapshot in repository {Backup} is ", Lab.Printed);
         await Lab.MustAsync("RestoreData --restore-from backup --restore-indices books --restore-prefix saved-");
         Assert.Equal(Lab.BookCount, await Lab.CountAsync("saved-books"));
 

@@ -3,7 +3,10 @@ using static Quorum.Stories.Snapshots.BackedUp;
 
 namespace Quorum.Stories.Snapshots;
 
-/// <summary>The lab's first cluster is prod. It has two repositories and six nodes, and staging has one and three.</summary>
+/// <summary>
+/// Tests copying prod's data to staging. The first cluster is prod, with two repositories and six nodes. Staging has one repository and
+/// three nodes.
+/// </summary>
 public sealed class StagingRefreshTests : Story
 {
     private const string Prod = $"--profile {Lab.DefaultProfile}", Staging = "--profile copy";
@@ -25,7 +28,7 @@ public sealed class StagingRefreshTests : Story
         await Lab.SendAsync("PUT", "/_index_template/events", EventsTemplate);
 
         var first = await Lab.MustAsync(refresh);
-        Assert.Contains("the replicas of logs-1 are cut to 2", first.Output, StringComparison.Ordinal);
+        Assert.Contains("the replicas of logs-1 are reduced to 2", first.Output, StringComparison.Ordinal);
         await Lab.FillAsync("scratch");
 
         await Lab.MustAsync($"Status {Prod}");
@@ -81,7 +84,7 @@ public sealed class StagingRefreshTests : Story
 
     private async Task DeployStagingAsync(Page page)
     {
-        // Prod's commands go on with the options that are deployed.
+        // Clearing the options does not affect prod, whose commands keep using the deployed options.
         Lab.Set("InfraOptions", "");
         Lab.EditAsShownOn(page);
         Lab.AddProfile("copy", ("ClusterName", "quorum-staging"), ("SlotsPerZone", "1"));

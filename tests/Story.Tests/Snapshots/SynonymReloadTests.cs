@@ -2,7 +2,7 @@ using Quorum.LocalCloud.Elasticsearch;
 
 namespace Quorum.Stories.Snapshots;
 
-/// <summary>Each command that starts all nodes at once, or restores the synonyms, ends by reloading them.</summary>
+/// <summary>A command must reload the synonyms after it has restored them or has started all nodes at the same time.</summary>
 public sealed class SynonymReloadTests : Story
 {
     private const string Index = """

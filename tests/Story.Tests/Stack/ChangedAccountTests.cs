@@ -7,7 +7,7 @@ using Quorum.Testing.Machine;
 
 namespace Quorum.Stories.Stack;
 
-/// <summary>What has happened in the account of a running cluster, without the stack's knowledge.</summary>
+/// <summary>Tests changes that are made outside of Pulumi in the AWS account of a running cluster.</summary>
 public sealed class ChangedAccountTests : CompanyStory
 {
     private Inventory Inventory => Lab.World.Get<Inventory>();
@@ -32,7 +32,7 @@ public sealed class ChangedAccountTests : CompanyStory
         var run = await Lab.RunAsync("ProvisionInfra");
 
         Assert.False(run.Succeeded);
-        Assert.Contains($"es-a1: {both} have its tags", run.Output);
+        Assert.Contains($"es-a1: {both} each have this slot's tags", run.Output);
         Assert.Contains($"es-b1: {elsewhere} is in {Lab.Settings.Region}c", run.Output);
         Assert.DoesNotContain(Account.Graph.Resources, resource => resource.Name == "es-b1-data");
     }
@@ -59,7 +59,7 @@ public sealed class ChangedAccountTests : CompanyStory
         var second = new VolumeByHand(Lab, "es-a1").Copy();
         Inventory.Volumes[^1] = Inventory.Volumes[^1] with { SizeGiB = 500 };
         var tasks = await Lab.TasksAsync();
-        var warning = $"{second} also has the tags of es-a1";
+        var warning = $"the tags of slot es-a1 are on {second} as well as on";
 
         foreach (var command in (string[])["Plan", "ProvisionInfra"]) Assert.Contains(warning, await InTheWorkflowAsync(command));
 
@@ -111,7 +111,7 @@ public sealed class ChangedAccountTests : CompanyStory
         Assert.Equal(tasks, await Lab.TasksAsync());
         var run = await Lab.MustAsync(PrintedAdvice.First(refused.Output)!.Commands[0]);
 
-        Assert.Contains("lacked the names of es-a1, es-b1, es-c1", run.Output);
+        Assert.Contains("lacked the DNS records of es-a1, es-b1, es-c1", run.Output);
         Assert.Equal(3, Inventory.NamedSlotsOf(Inventory.Sites[0]).Count());
         Assert.Contains("nothing to change", await InTheWorkflowAsync("ProvisionInfra"));
     }
@@ -143,15 +143,15 @@ public sealed class ChangedAccountTests : CompanyStory
             var said = (await Lab.MustAsync(command)).Output.ReplaceLineEndings(" ");
 
             Assert.Contains($"every backup in {Lab.Settings.Infra.SnapshotBucket} is lost", said);
-            Assert.Matches("the data of es-a1 is lost.* the other nodes have every shard", said);
+            Assert.Matches("the data of es-a1 is lost.* the other nodes, which have a copy of every shard", said);
         }
 
         Assert.Equal(2, await Lab.StartedCopiesAsync("kept"));
     }
 
     [Theory]
-    [InlineData("0.0.0.0/0", 9200, 9300, "sg-slots lets 0.0.0.0/0 in on ports 9200 to 9300")]
-    [InlineData("10.9.0.0/16", 9300, 9300, "sg-slots lets 10.9.0.0/16 in on port 9300")]
+    [InlineData("0.0.0.0/0", 9200, 9300, "sg-slots allows traffic from 0.0.0.0/0 on ports 9200 to 9300")]
+    [InlineData("10.9.0.0/16", 9300, 9300, "sg-slots allows traffic from 10.9.0.0/16 on port 9300")]
     public async Task Rule_ThatEndangersTheCluster_StaysAndIsNamedByAllWhoLook(string source, int from, int to, string danger)
     {
         AddRule("harmless", "10.9.0.0/16", 9200, 9200);
@@ -186,7 +186,7 @@ public sealed class ChangedAccountTests : CompanyStory
             var run = await Lab.RunAsync(command);
 
             Assert.False(run.Succeeded);
-            Assert.Equal("  eni-shop at 10.42.0.77, of the shop", run.Output.Split('\n').Last(line => line.Contains("eni-")));
+            Assert.Equal("  eni-shop at 10.42.0.77, used by the shop", run.Output.Split('\n').Last(line => line.Contains("eni-")));
         }
 
         Assert.Equal(tasks, await Lab.TasksAsync());
@@ -212,8 +212,8 @@ public sealed class ChangedAccountTests : CompanyStory
 
         var refused = await Lab.RunAsync("Deploy");
 
-        Assert.DoesNotContain("remove the cause", refused.Output);
-        Assert.Contains("open a case with AWS Support", refused.Output);
+        Assert.DoesNotContain("fix the cause", refused.Output);
+        Assert.Contains("ask AWS Support to allow load balancers", refused.Output);
 
         Lab.World.Get<Provider>().RefusesBalancers = false;
         await Lab.MustAsync("Deploy");

@@ -14,7 +14,7 @@ namespace Quorum.Stories.Stack;
 [FromNothing(slotsPerZone: 2)]
 public sealed class EmbeddedEngineTests : Story
 {
-    /// <summary>Each step has the number of the real engine's answer, and must fail exactly if that did.</summary>
+    /// <summary>Each step's number refers to a recorded run of real Pulumi. The step must fail if and only if that run failed.</summary>
     [Fact]
     public async Task Engine_InTheRecordedLifeOfAStack_AnswersAsPulumiDid()
     {
@@ -98,14 +98,14 @@ public sealed class EmbeddedEngineTests : Story
         Assert.Equal("arn:aws:iam::000000000000:role/quorum-test-eu-central-1-execution", outputs.ExecutionRoleArn);
         Assert.Contains(outcome.Facts, fact => fact is ("kept on record only", not "0"));
 
-        // Reading applies nothing: what is missing stays away until ProvisionInfra.
+        // Reading the outputs changes nothing, so the instances stay missing until ProvisionInfra runs.
         await Lab.OpenZonesAsync(open: true, "c");
         var lost = await Assert.ThrowsAsync<StageException>(() => stage.ReadOutputsAsync(Lab.Settings, default));
         Assert.Contains("has no instance of es-c1", lost.Message);
         await RunAsync();
         Assert.EndsWith(".12", (await stage.ReadOutputsAsync(Lab.Settings, default)).Slots[1].Address);
 
-        // Volume, template, group and eleven alarms for each of three slots.
+        // Each of the three new slots adds a volume, a launch template, an Auto Scaling group and eleven alarms.
         Lab.Set("SlotsPerZone", "3");
         var facts = (await RunAsync()).Outcome.Facts.ToDictionary();
         Assert.Equal(("42", "0"), (facts["added"], facts["changed"]));
@@ -122,7 +122,7 @@ public sealed class EmbeddedEngineTests : Story
         Lab.World.Do(() => Lab.World.Get<ParameterStore>().Delete("/quorum/quorum-test/initial-masters"));
         Assert.Equal("parameter-initial-masters", (await RunAsync()).Changes.Single().Name);
 
-        // Only a graph that was kept can end in two line breaks. One that was touched by hand is exported again.
+        // An extra line break shows whether the cached graph was reused. A manually edited graph file is exported again instead.
         var exported = (await AppliedGraph.ReadAsync(Lab.Settings, default))!;
         var file = Path.Combine(Lab.Copy.LocalFolder, "applied-graph.json");
         File.AppendAllText(file, "\n");

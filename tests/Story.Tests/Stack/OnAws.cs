@@ -5,7 +5,10 @@ using Quorum.Aws;
 
 namespace Quorum.Stories.Stack;
 
-/// <summary>Makes a lab's embedded AWS play a real account, with a Pulumi on the PATH. It changes this process's variables.</summary>
+/// <summary>
+/// Makes Quorum treat the embedded AWS as a real account, with a fake Pulumi CLI on the PATH. This changes the test process's environment
+/// variables.
+/// </summary>
 [UnsupportedOSPlatform("windows")]
 internal sealed class OnAws : IDisposable
 {
@@ -31,7 +34,7 @@ internal sealed class OnAws : IDisposable
 
     public FakePulumi Pulumi { get; } = new();
 
-    /// <summary>From now on the double of the CLI answers, which does the work on the embedded AWS.</summary>
+    /// <summary>Routes later Pulumi commands to a test double, which applies them to the embedded AWS.</summary>
     public void UseTheDouble()
     {
         var program = Path.Combine(ProcessRun.Repository, "tests/Shared/PulumiDouble/bin/Debug/net10.0/PulumiDouble.dll");

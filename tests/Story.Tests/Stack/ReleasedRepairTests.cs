@@ -4,7 +4,7 @@ using Quorum.Stories.Stack.Company;
 
 namespace Quorum.Stories.Stack;
 
-/// <summary>After a failed update, release 1.3.0 saved a refresh of the whole stack. These are the states that it left.</summary>
+/// <summary>Tests the Pulumi states that release 1.3.0 left behind when it refreshed the entire stack after a failed update.</summary>
 [FromNothing]
 public sealed class ReleasedRepairTests : CompanyStory
 {
@@ -20,7 +20,7 @@ public sealed class ReleasedRepairTests : CompanyStory
 
         Assert.Equal("daily", InTheAccount("es-a1-data").Tags().GetValueOrDefault("Backup"));
         Assert.DoesNotContain("Owner", InTheAccount("es-a1-data").Tags().Keys);
-        Assert.Contains("tags of others: kept", run.Output);
+        Assert.Contains("tags added by others: kept", run.Output);
 
         static void AddTheTeamsTag(JsonObject inputs) => StackTrial.SetTag(inputs, "Owner", "search");
     }

@@ -10,7 +10,10 @@ using Quorum.Testing.Machine;
 
 namespace Quorum.Stories.Stack;
 
-/// <summary>Fallback types give a group a mixed policy. Release 1.3.0 left its On-Demand share out, which means Spot.</summary>
+/// <summary>
+/// Fallback instance types give an Auto Scaling group a mixed instances policy. Release 1.3.0 omitted the policy's On-Demand percentage, so
+/// the group launched Spot instances.
+/// </summary>
 public sealed class SpotTests : CompanyStory
 {
     private const string Fallbacks = "fallbackInstanceTypes", Switch = "UpdateAutoScalingGroup", Terminate = "TerminateInstances";
@@ -20,7 +23,7 @@ public sealed class SpotTests : CompanyStory
     private IEnumerable<string> OnSpot =>
         Inventory.Instances.Where(instance => instance is { Runs: true, IsSpot: true }).Select(instance => instance.Slot).Order();
 
-    /// <summary>Sends the groups what 1.3.0 sent, and waits until Auto Scaling has replaced the instances.</summary>
+    /// <summary>Configures the Auto Scaling groups as release 1.3.0 did, and waits until all slots run on Spot instances.</summary>
     internal static async Task MoveToSpotAsync(Lab lab)
     {
         await SwitchGroupsToSpotAsync(lab);
@@ -149,7 +152,7 @@ public sealed class SpotTests : CompanyStory
     [Fact]
     public async Task Deploy_WhileAutoScalingStillMovesTheSlotsToSpot_LeavesNoSpotInstanceOrGroup()
     {
-        // The group of es-c1 finds no capacity and keeps its On-Demand instance. The others already launch a Spot instance.
+        // The group of es-c1 finds no capacity and keeps its On-Demand instance. The other groups are already launching Spot instances.
         Inventory.ClosedZones.Add(Inventory.InstanceOf("es-c1")!.Zone);
         await SwitchGroupsToSpotAsync(Lab);
         Inventory.ClosedZones.Clear();
@@ -199,7 +202,7 @@ public sealed class SpotTests : CompanyStory
         await new SsmLock(context.Records).BreakAsync(Lab.Cancellation);
     }
 
-    /// <summary>Also waits for what Auto Scaling does afterwards, and returns what the command printed.</summary>
+    /// <summary>Runs a command, waits for Auto Scaling to react, and checks that no node stopped. Returns the command's output.</summary>
     private async Task<string> AssertNoNodeStopsAsync(string command)
     {
         var tasks = await Lab.TasksAsync();

@@ -10,7 +10,7 @@ internal sealed record StackChange(string Name, Shape Shape, Func<Lab, Task> Set
     public const string WithGitHub = "gitHubRepository=octo-org@1234/octo-repo@5678";
     public const string Small = """{"data":{}}""", Grown = """{"data":{},"more":{"Roles":"data","Count":1}}""";
 
-    /// <summary>With these options the graph has every type.</summary>
+    /// <summary>Options with which the stack contains every resource type that Quorum uses.</summary>
     private const string Everything = $"{WithGitHub};kmsKey=own;loadBalancer=true;natGateways=one;alarmEmails=ops@example.org"
         + ";endpointPrincipals=arn:aws:iam::111111111111:root";
 
@@ -28,13 +28,13 @@ internal sealed record StackChange(string Name, Shape Shape, Func<Lab, Task> Set
         new("destroy-data", Nothing, ProvisionAsync, DestroyAll),
     ];
 
-    /// <summary>Returns what somebody runs who does not want the change finished.</summary>
+    /// <summary>Returns the command that a user runs to abandon the change instead of finishing it.</summary>
     public Func<Lab, string>? Instead { get; init; }
 
-    /// <summary>A running cluster is changed by a workflow, as the deploy role.</summary>
+    /// <summary>True if the cluster is running. The change then runs as the deploy role, as it would in a workflow.</summary>
     public bool HasNodes => Shape.Steps.Length > 0;
 
-    /// <summary>The file that plays an object in the snapshot bucket.</summary>
+    /// <summary>Returns the path of a file that simulates an object in the snapshot bucket.</summary>
     public static string SnapshotOf(Lab lab) =>
         Path.Combine(lab.Copy.LocalFolder, World.Buckets, lab.Settings.Infra.SnapshotBucket, "index-0");
 

@@ -13,7 +13,7 @@ using static Quorum.Stories.Stack.StackChange;
 
 namespace Quorum.Stories.Stack;
 
-/// <summary>The bad days of a stack. Both engines play them.</summary>
+/// <summary>Failure scenarios for a stack. They run with both the embedded engine and the Pulumi engine.</summary>
 [FromNothing]
 public abstract class StackDays : Story
 {
@@ -45,7 +45,7 @@ public abstract class StackDays : Story
         using var engine = await BeginAsync();
         await Lab.RefusingAsync("dns-zone", () => FailsAsync(Provision, "dns-zone: LimitExceeded"));
         Assert.Contains(Lab.FilesWith(["dns-zone: LimitExceeded"]), file => file.StartsWith(Lab.Settings.ArtifactsFolder));
-        await FailsAsync("Status", "no whole cluster");
+        await FailsAsync("Status", "no complete cluster");
 
         await Lab.MustAsync(DestroyAll);
         Assert.Empty(await NamesAsync());
@@ -102,7 +102,7 @@ public abstract class StackDays : Story
         using var engine = await BeginAsync();
         using var http = Client();
 
-        // Without any state, the embedded engine would recover the role by its URN.
+        // Create some stack state first. Without any state, the embedded engine would recover the role by its URN.
         await Lab.RefusingAsync("role-task", () => FailsAsync(Provision, "LimitExceeded"));
         var declared = JsonNode.Parse(await GraphExport.ExportAsync(Lab.Settings.Infra, Lab.Profile))!["resources"]!.AsArray();
         var theirs = declared.Single(resource => $"{resource!["name"]}" == "role-task")!;
@@ -117,7 +117,7 @@ public abstract class StackDays : Story
         var run = await Lab.RunAsync(third);
 
         Assert.Equal($"{theirs["inputs"]}", $"{(await ResourceAsync("role-task"))["Inputs"]}");
-        Assert.Contains(third == Provision ? "It is not adopted" : "resources deleted", run.Output);
+        Assert.Contains(third == Provision ? "The existing resource is not adopted" : "resources deleted", run.Output);
     }
 
     [Theory]
@@ -151,7 +151,7 @@ public abstract class StackDays : Story
         Assert.Distinct(await NamesAsync());
     }
 
-    /// <summary>Runs ProvisionInfra, and kills it when AWS has got the call for a resource.</summary>
+    /// <summary>Runs ProvisionInfra, and kills it after AWS has received the call for the given resource.</summary>
     private protected virtual async Task KillAfterAsync(IDisposable? engine, string resource)
     {
         await new Runner { DiesAfter = resource }.RunAsync(() => Lab.RunAsync(Provision));
@@ -207,7 +207,9 @@ public abstract class StackDays : Story
 [Trait(Tier.Name, Tier.Ci)]
 public sealed class EmbeddedDayTests : StackDays
 {
-    /// <summary>Up to format 4 the account had no list of its resources, and Destroy deleted the graph as its last step.</summary>
+    /// <summary>
+    /// Up to state format 4, the embedded AWS kept no list of its resources, and Destroy deleted the resource graph file as its last step.
+    /// </summary>
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
@@ -254,7 +256,8 @@ public sealed class EmbeddedDayTests : StackDays
         var before = await NamesAsync();
         var restored = new VolumeByHand(Lab, "es-a1").Restore(takenAt: new(2026, 3, 4, 5, 6, 0, TimeSpan.Zero));
 
-        await FailsAsync($"{Provision} --dry-run", $"es-a1: {restored} has the data of 2026-03-04 05:06 UTC");
+        var snapshot = Lab.World.Get<Inventory>().Volumes.Single(volume => volume.Id == restored).Origin!.Id;
+        await FailsAsync($"{Provision} --dry-run", $"es-a1: {restored} was restored from {snapshot}, taken at 2026-03-04 05:06 UTC");
         var asked = await FailsAsync(Provision, "--allow restored-es-a1-data");
         Assert.Contains("es-a1-data: is gone", asked.Output);
 
@@ -282,7 +285,10 @@ public sealed class EmbeddedDayTests : StackDays
         document.Inputs["tags"]!["quorum:cluster"] = "another";
         Lab.World.Do(() => provider.Put(document));
 
-        await FailsAsync(Provision, "has the name of smoke-document already, without the tag quorum:cluster=quorum-test");
+        await FailsAsync(
+            Provision,
+            "The AWS name of smoke-document is already in use in this account. "
+                + "The existing resource is not adopted, because it does not have the tag quorum:cluster=quorum-test");
         Assert.DoesNotContain(document.Name, (await Lab.MustAsync("Destroy --dry-run")).Output);
         document.Inputs["tags"]!["quorum:cluster"] = Lab.ClusterName;
         Assert.Contains("smoke-document: adopted", (await Lab.MustAsync(Provision)).Output);
@@ -353,7 +359,7 @@ public sealed class PulumiDayTests : StackDays
         await Lab.OpenZonesAsync(open: false, "abc");
         await Lab.MustAsync(Provision);
 
-        Assert.Contains("capacity", (await FailsAsync("Status", "No slot of quorum-test has an instance")).Output);
+        Assert.Contains("capacity", (await FailsAsync("Status", "No slot of cluster quorum-test has an instance")).Output);
     }
 
     [Fact]

@@ -8,7 +8,7 @@ using Quorum.Stack.Finding;
 
 namespace Quorum.Stories.Stack;
 
-/// <summary>Plays <see cref="StackTrial"/>. The seed chooses the sample.</summary>
+/// <summary>Runs <see cref="StackTrial"/> on a sample of failure points, which the random seed selects.</summary>
 public sealed class StackLawTests
 {
     private const int PointsInASample = 6, FailuresShown = 3, PairsOfEachKind = 8;

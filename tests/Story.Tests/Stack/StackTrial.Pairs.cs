@@ -9,11 +9,11 @@ namespace Quorum.Stories.Stack;
 
 internal enum SecondFault { OthersTag, KeyIsScheduledForDeletion, RefreshFails, RepairIsKilled }
 
-/// <param name="IsNameTaken">Another team has a resource with the name of the one at which the first run ended.</param>
-/// <param name="KilledAt">The write at which a killed repair ends.</param>
+/// <param name="IsNameTaken">True if another team uses the name of the resource at which the first run failed.</param>
+/// <param name="KilledAt">The index of the write at which the repair run is killed.</param>
 internal sealed record FaultPair(StackPoint First, SecondFault Second, bool IsNameTaken, int KilledAt = 0);
 
-// With two faults the change is finished too, and what belongs to others stays as it is.
+// Even after two faults, the change must finish, and other teams' resources must stay unchanged.
 internal sealed partial class StackTrial
 {
     private const string TheirTag = "Backup";
@@ -32,7 +32,7 @@ internal sealed partial class StackTrial
         (inputs["tags"] as JsonObject)?.Add(key, value);
     }
 
-    /// <summary>Draws the same number of points for each second fault, with and without a taken name.</summary>
+    /// <summary>Picks the same number of random failure points for each kind of second fault, with and without a name conflict.</summary>
     public List<FaultPair> Pairs(SeededRandom chance, int ofEachKind) =>
     [
         .. from second in Enum.GetValues<SecondFault>()
@@ -42,7 +42,7 @@ internal sealed partial class StackTrial
            select new FaultPair(point, second, isNameTaken, (int)(chance.NextUInt64() % WritesOfARepair)),
     ];
 
-    /// <param name="plantedBug">Spoils what the second fault has left.</param>
+    /// <param name="plantedBug">Corrupts the state after the second fault, to prove that the test can fail.</param>
     public async Task PlayAsync(FaultPair pair, Action? plantedBug = null)
     {
         var next = await BreakAsync(pair.First) ?? change.Command;
@@ -62,7 +62,9 @@ internal sealed partial class StackTrial
         {
             var run = await RunAsync(next);
             Require($"{Account.Find(theirs.Urn)?.Inputs}" == asTheyMadeIt, $"another team's {theirs.Name} was changed or deleted");
-            Require(change.Instead is not null || run.Output.Contains("It is not adopted"), $"the taken name is not named: {run.Output}");
+            Require(
+                change.Instead is not null || run.Output.Contains("The existing resource is not adopted"),
+                $"the name conflict is not reported: {run.Output}");
             lab.World.Do(() => Account.Remove(theirs.Urn));
         }
 
@@ -74,14 +76,17 @@ internal sealed partial class StackTrial
         await RequireTheEndAsync();
     }
 
-    // The embedded AWS lists a launch template or a group only together with its instances, which another team's would lack here.
+    // Launch templates and Auto Scaling groups are excluded. The embedded AWS lists them only with their instances, and the other team has
+    // no instances in this test.
     private bool CanBeTaken(StackPoint point) =>
         point.Mishap is Mishap.Refused or Mishap.DeadBefore
         && change.Command == "ProvisionInfra"
         && _applied[point.Resource] is { Type: not (ResourceTypes.Template or ResourceTypes.Group) } resource
         && ResourceTypes.NamedOnce.ContainsKey(resource.Type);
 
-    /// <summary>Their resource refers to nothing of ours, and has none of our tags.</summary>
+    /// <summary>
+    /// Creates another team's resource with the same name, but without the cluster's tags or references to its resources.
+    /// </summary>
     private GraphResource TakeTheName(GraphResource ours)
     {
         var inputs = ours.Inputs.DeepClone().AsObject();

@@ -15,12 +15,13 @@ namespace Quorum.Stories.Stack;
 
 internal enum Mishap { Refused, DeadBefore, DeadAfter, Unanswered }
 
-/// <param name="Place">Of the resource's call among all writes of the command.</param>
+/// <param name="Place">The index of the resource's API call among all writes of the command.</param>
 internal sealed record StackPoint(string Resource, int Place, Mishap Mishap);
 
 /// <summary>
-/// The law for one change: whatever fails, dies or gets no answer at a resource, the first printed command finishes it
-/// from another machine. The account and the stack are then as without the mishap.
+/// Checks that a stack change can be finished after a failed call, a killed run or a lost response at any resource. The first suggested
+/// command must finish the change, even from another machine. The account and the stack must then be the same as after a run without the
+/// fault.
 /// </summary>
 internal sealed partial class StackTrial(Lab lab, StackChange change, SavedState start)
 {
@@ -40,7 +41,7 @@ internal sealed partial class StackTrial(Lab lab, StackChange change, SavedState
 
     private string LockFile => Path.Combine(lab.Copy.LocalFolder, "stack.lock");
 
-    /// <summary>Runs the change without a mishap, and finds its points.</summary>
+    /// <summary>Runs the change without a fault, and collects the points at which a fault can be injected.</summary>
     public static async Task<StackTrial> BeginAsync(Lab lab, StackChange change)
     {
         await change.SetUp(lab);
@@ -68,7 +69,7 @@ internal sealed partial class StackTrial(Lab lab, StackChange change, SavedState
         return trial;
     }
 
-    /// <param name="plantedBug">Spoils what the mishap has left.</param>
+    /// <param name="plantedBug">Corrupts the state after the fault, to prove that the test can fail.</param>
     public async Task PlayAsync(StackPoint point, Action? plantedBug = null)
     {
         var next = await BreakAsync(point);
@@ -78,7 +79,7 @@ internal sealed partial class StackTrial(Lab lab, StackChange change, SavedState
         await RequireTheEndAsync();
     }
 
-    /// <returns>The command that a person runs next, or null when the change is done all the same.</returns>
+    /// <returns>The command that a user runs next, or null if the change finished despite the fault.</returns>
     private async Task<string?> BreakAsync(StackPoint point)
     {
         await lab.RestoreAsync(start);
@@ -94,7 +95,7 @@ internal sealed partial class StackTrial(Lab lab, StackChange change, SavedState
         var next = change.Instead?.Invoke(lab) ?? PrintedAdvice.First(said!)?.Commands[0];
         Require(next is not null, "no command was printed");
 
-        // The record of what is under way keeps no consent, so the person gives it again.
+        // The record of an unfinished command does not store --confirm or --allow, so the user passes the option again.
         var consent = Regex.Match(change.Command, @" --(confirm|allow) \S+").Value;
         return next!.Contains(consent) ? next : next + consent;
     }
@@ -109,8 +110,8 @@ internal sealed partial class StackTrial(Lab lab, StackChange change, SavedState
     }
 
     /// <summary>
-    /// Deletes a resource by hand once the change is done. The dry run and the run name it, and say what was lost with it.
-    /// The deploy role makes it again, or prints the command for an administrator.
+    /// Deletes a resource manually after the change. Both a dry run and a real run must report the deletion and any lost data. A run as the
+    /// deploy role must recreate the resource, or print the command for an administrator.
     /// </summary>
     public async Task DeleteByHandAsync(string name)
     {
@@ -122,8 +123,8 @@ internal sealed partial class StackTrial(Lab lab, StackChange change, SavedState
         var planned = await lab.MustAsync("ProvisionInfra --dry-run");
         var run = await RunAsync("ProvisionInfra");
 
-        // A role that has lost its own rights cannot take the lock, so only an administrator learns more.
-        if (run.Output.Contains("the cluster's lock cannot be taken") && run.Output.Contains("check the rights"))
+        // A deploy role that has lost its own permissions cannot take the lock, so an administrator must run the command.
+        if (run.Output.Contains("the cluster's lock cannot be taken") && run.Output.Contains("check your permissions"))
             run = await lab.MustAsync("ProvisionInfra");
 
         foreach (var said in (string[])[planned.Output, run.Output])
@@ -138,7 +139,7 @@ internal sealed partial class StackTrial(Lab lab, StackChange change, SavedState
             run = await lab.MustAsync("ProvisionInfra");
         }
 
-        Require(Regex.IsMatch(run.Output, $@"will make again: \w+ {name}\b"), $"its repair is not named: {run.Output}");
+        Require(Regex.IsMatch(run.Output, $@"will recreate: \w+ {name}\b"), $"its repair is not named: {run.Output}");
         if (change.HasNodes) await MustAsync("Deploy");
         await RequireTheEndAsync();
     }
@@ -151,7 +152,7 @@ internal sealed partial class StackTrial(Lab lab, StackChange change, SavedState
         Require(differences is [], string.Join('\n', differences));
     }
 
-    /// <returns>Null when the command got done all the same.</returns>
+    /// <returns>The command's output, or null if the command succeeded despite the lost response.</returns>
     private async Task<string?> LoseTheAnswerAsync(StackPoint point)
     {
         LabRun run = null!;
@@ -181,7 +182,7 @@ internal sealed partial class StackTrial(Lab lab, StackChange change, SavedState
         return (await RunAsync("Status")).Output;
     }
 
-    /// <summary>Gives the dead run another host, in its lock and in its note.</summary>
+    /// <summary>Changes the host name in the killed run's lock file and SSM record, as if the run had been on another machine.</summary>
     private void MoveToAnotherMachine() => lab.World.Do(() =>
     {
         File.WriteAllText(LockFile, File.ReadAllText(LockFile).Replace($"@{Dns.GetHostName()} ", "@elsewhere "));
@@ -198,7 +199,8 @@ internal sealed partial class StackTrial(Lab lab, StackChange change, SavedState
 
     private async Task MustAsync(string command)
     {
-        // SNS lists no id for a subscription that is not confirmed. One that the stack lacks goes with its topic, uncounted.
+        // SNS lists no id for an unconfirmed subscription. If such a subscription is missing from the stack, it is deleted with its topic
+        // and is not counted.
         var (stack, _) = await new ProvisionStage(lab.Clock).ReadAsync(lab.Settings, lab.Cancellation);
         var before = Account.Graph.Resources.Count(each => each.Type != GraphTopics.SubscriptionType || stack.ByUrn(each.Urn) is not null);
         var run = await RunAsync(command);

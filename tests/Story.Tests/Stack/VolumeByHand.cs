@@ -4,7 +4,7 @@ using Quorum.LocalCloud.Resources;
 
 namespace Quorum.Stories.Stack;
 
-/// <summary>What a person does to a slot's volume in the EC2 console.</summary>
+/// <summary>Simulates manual changes to a slot's volume in the EC2 console.</summary>
 internal sealed class VolumeByHand(Lab lab, string slot)
 {
     private Inventory Inventory => lab.World.Get<Inventory>();
@@ -23,15 +23,15 @@ internal sealed class VolumeByHand(Lab lab, string slot)
         return id;
     });
 
-    /// <summary>Makes one more volume with the same tags.</summary>
-    /// <returns>Its id.</returns>
+    /// <summary>Creates another volume with the same tags.</summary>
+    /// <returns>The new volume's id.</returns>
     public string Copy(string? zone = null) => lab.World.Do(() =>
     {
         Inventory.Volumes.Add(Volume with { Id = Inventory.NewId("vol"), Slot = "", Zone = zone ?? Volume.Zone, Tags = new(Volume.Tags) });
         return Inventory.Volumes[^1].Id;
     });
 
-    /// <summary>EC2 deletes no volume that is attached, so the slot's instance ends too.</summary>
+    /// <summary>Deletes the volume. The slot's instance is terminated first, because EC2 cannot delete an attached volume.</summary>
     public void Delete() => lab.World.Do(() =>
     {
         if (Inventory.InstanceOf(slot) is { } holder) GroupInstances.Terminate(lab.World, Inventory, holder);

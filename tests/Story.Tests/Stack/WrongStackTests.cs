@@ -7,17 +7,19 @@ using Quorum.Stories.Interruptions;
 
 namespace Quorum.Stories.Stack;
 
-/// <summary>A command touches only the cluster that it names. Each target of the build is tried, as a run and as a dry run.</summary>
+/// <summary>
+/// A command must refuse a stack that does not belong to the configured cluster. Every build target is tested, with and without --dry-run.
+/// </summary>
 [UnsupportedOSPlatform("windows")]
 [FromNothing]
 [NeedsProcess("Pulumi's CLI")]
 public sealed class WrongStackTests : Story
 {
-    /// <summary>These work on this machine and its checkout.</summary>
+    /// <summary>Targets that affect only the local machine and the checkout.</summary>
     private static readonly string[] WithoutACluster =
         ["BuildImage", "Docs", "LocalDown", "LocalUp", "NextPatch", "PinAmi", "PinBaseImage", "Update"];
 
-    /// <summary>The dry run of these asks no account, so it needs no credentials.</summary>
+    /// <summary>Targets whose dry run does not query AWS, and therefore needs no credentials.</summary>
     private static readonly string[] WithAnOfflineDryRun =
         ["Application", "Connect", "Drill", "Kibana", "Monitoring", "Reader", "RestoreDrill", "Shipper", "Snapshot", "TestAlarm"];
 

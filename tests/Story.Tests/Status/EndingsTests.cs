@@ -5,7 +5,7 @@ using Quorum.Stories.Logins;
 
 namespace Quorum.Stories.Status;
 
-/// <summary>What ends is named with its command, and that command takes it off the list.</summary>
+/// <summary>Quorum reports each upcoming expiry with a suggested command, and running that command clears the warning.</summary>
 public sealed partial class EndingsTests : Story
 {
     [Fact]
@@ -17,9 +17,9 @@ public sealed partial class EndingsTests : Story
         await Lab.AskCloudAsync(HttpMethod.Delete, $"retirements/{before["es-c1"]}");
 
         var status = await Lab.MustAsync("Status");
-        Assert.Matches($@"due: the instance {before["es-b1"]} of es-b1 ends on .*\n  → ./build.sh RefreshInstances", status.Output);
+        Assert.Matches($@"due: the instance {before["es-b1"]} of es-b1 expires on .*\n  → ./build.sh RefreshInstances", status.Output);
         Assert.Equal(["instance", "version"], (await KindsAsync()).Order());
-        Assert.Contains($"warning: the instance {before["es-b1"]} of es-b1 ends on", (await Lab.MustAsync("Plan")).Output);
+        Assert.Contains($"warning: the instance {before["es-b1"]} of es-b1 expires on", (await Lab.MustAsync("Plan")).Output);
         var dryRun = await Lab.MustAsync("RefreshInstances --dry-run");
         Assert.Contains($"es-b1: {before["es-b1"]} has instance-retirement scheduled", dryRun.Output);
 
@@ -36,7 +36,7 @@ public sealed partial class EndingsTests : Story
         var before = await InstancesAsync();
         Assert.Contains("expected one of es-a1, es-b1", (await Lab.RunAsync("RefreshInstances --slot-to-refresh a1")).Output);
 
-        Assert.False((await Lab.RunAsync(command, interruptAt: "back, recovered")).Succeeded);
+        Assert.False((await Lab.RunAsync(command, interruptAt: "rejoined and recovered")).Succeeded);
         Assert.Equal(["es-a1"], await ReplacedSinceAsync(before));
         var interrupted = await InstancesAsync();
         await Lab.MustAsync(command);
@@ -126,7 +126,7 @@ public sealed partial class EndingsTests : Story
         await browser.GetStringAsync(Link().Matches(mails)[^1].Value);
     }
 
-    /// <summary>Returns the kinds in the list that <c>Status --json</c> writes, without those of the certificates.</summary>
+    /// <summary>Returns the kinds of expiries that <c>Status --json</c> lists, except for certificates.</summary>
     private async Task<IEnumerable<string>> KindsAsync()
     {
         await Lab.MustAsync("Status --json");

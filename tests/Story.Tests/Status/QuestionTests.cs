@@ -2,7 +2,7 @@ using Quorum.Stories.Snapshots;
 
 namespace Quorum.Stories.Status;
 
-/// <summary>What people ask about a running cluster. Each answer is readable, and its command helps.</summary>
+/// <summary>Checks that common questions about a running cluster get a readable answer, and that the suggested commands work.</summary>
 public sealed class QuestionTests : Story
 {
     internal override Shape Shape => BackedUp.Shape;
@@ -51,7 +51,7 @@ public sealed class QuestionTests : Story
 
         var status = (await Lab.RunAsync("Status")).Output;
 
-        Assert.Contains("notes has more replicas than fit: each of its 3 nodes has a copy already", status);
+        Assert.Contains("notes has too many replicas: each of the 3 eligible nodes already has a copy", status);
         await Lab.MustAsync(PrintedAdvice.First(status)!.Commands[0]);
         await Lab.UntilAsync(Lab.IsWhole);
         Assert.Equal(3 * Lab.Shards, await Lab.StartedCopiesAsync("notes"));

@@ -45,7 +45,7 @@ public sealed class VerifyTests : Story
         await Lab.TerminateAsync([(await Lab.BastionAsync())!]);
         Assert.Equal(Verdict.Skip, (await VerifyAsync()).Checks.Single(check => check.Name == "bastion").Verdict);
         var ssm = Lab.Settings with { Access = "ssm" };
-        Assert.Contains("in the bastion's place", (await VerifyAsync(ssm)).Checks.Single(check => check.Name == "bastion").Evidence);
+        Assert.Contains("(acting as the bastion)", (await VerifyAsync(ssm)).Checks.Single(check => check.Name == "bastion").Evidence);
         await Lab.TerminateAsync(await Lab.InstancesAsync("running"));
         Assert.Contains("bastion", Failed(await VerifyAsync(ssm)));
         await SilentClusterKeepsItsSlotsAsync();
@@ -58,7 +58,7 @@ public sealed class VerifyTests : Story
         using var context = new StageContext(
             Lab.Settings.WithInfraOptions("zoneLetters=a,d,e;allow=es-b1-data+es-c1-data"), Lab.Clock);
         var refused = await Assert.ThrowsAsync<StageException>(() => new ProvisionInfraCommand().RunOnAsync(context));
-        Assert.Contains("volumes of es-b1, es-c1, and the cluster cannot say whether that is safe", refused.Message);
+        Assert.Contains("volumes of es-b1, es-c1, and the cluster could not be queried to check whether that is safe", refused.Message);
     }
 
     private static IEnumerable<string> Failed(VerifyResult result) => result.Names(Verdict.Fail);

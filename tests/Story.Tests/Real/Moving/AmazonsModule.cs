@@ -3,7 +3,7 @@ using Quorum.Stories.Moving;
 
 namespace Quorum.Stories.Real.Moving;
 
-/// <summary>Builds a module that lets a real node take <see cref="OldSide.AmazonsSetting"/>. It needs <c>javac</c>.</summary>
+/// <summary>Builds a module that lets a real node accept <see cref="OldSide.AmazonsSetting"/>. Requires <c>javac</c>.</summary>
 internal static class AmazonsModule
 {
     private const string Source = $$"""
@@ -17,8 +17,8 @@ internal static class AmazonsModule
         }
         """;
 
-    /// <param name="container">It must not have started yet.</param>
-    /// <param name="folder">Takes the files that are made on the way.</param>
+    /// <param name="container">A container that has not started yet.</param>
+    /// <param name="folder">The folder for temporary files.</param>
     public static async Task AddAsync(string container, string version, string folder)
     {
         var home = $"{container}:/usr/share/elasticsearch";

@@ -4,12 +4,14 @@ using static Quorum.Testing.PromiseBrokenException;
 
 namespace Quorum.Stories.Real.Moving;
 
-/// <summary>Moves from a real old node into three real nodes. What they printed is in <c>artifacts/move-in</c>.</summary>
+/// <summary>
+/// Tests MoveIn from a real node of an older version into three real nodes. The commands' output is saved in <c>artifacts/move-in</c>.
+/// </summary>
 internal static class MoveTests
 {
     private const int Seeds = 10;
 
-    /// <summary>Some generated indices of 7.17 have a boost. A node of 8.x warns whenever it reads their mapping.</summary>
+    /// <summary>The warning that an 8.x node gives when it reads a mapping with a boost, which some generated 7.17 indices have.</summary>
     private const string BoostWarning = "Parameter [boost] on field [title] is deprecated and has no effect";
 
     public static readonly IReadOnlyList<RealTrial> Into8 = Sequence("7.17.29", "7.17-8.19", firstSeed: 1000, BoostWarning);
@@ -76,12 +78,12 @@ internal static class MoveTests
         var move = $"{blind} --move-old-cluster {old.Address}";
         await old.SnapshotAsync("refusals", "first");
 
-        string[] remedies = ["pinned: add such nodes", "worded: if it needs a plugin or a word list"];
+        string[] remedies = ["pinned: add matching nodes", "worded: if the index needs a plugin or a word list"];
         await MoveCases.RefusedAsync(lab, $"{move} --dry-run", remedies);
         await MoveCases.RefusedAsync(lab, blind, remedies);
         await here.UntilGreenAsync();
 
-        if (await HasOutdatedFilterAsync(old)) await MoveCases.RefusedAsync(lab, $"{move} --dry-run", "typed: the nodes refuse");
+        if (await HasOutdatedFilterAsync(old)) await MoveCases.RefusedAsync(lab, $"{move} --dry-run", "typed: this cluster rejects");
 
         var last = $"{move} --move-except pinned+worded+typed --move-last";
         await shop.ChangeOneAsync();
@@ -97,7 +99,7 @@ internal static class MoveTests
         return new($"a word list and an attribute named, with and without the address; one late change found; then {compared} documents");
     }
 
-    /// <summary>Only Elasticsearch 7 has this query.</summary>
+    /// <summary>Tries to add an alias whose filter is a <c>type</c> query, which only Elasticsearch 7 supports.</summary>
     private static async Task<bool> HasOutdatedFilterAsync(OldNode old) =>
         (await old.Client.TrySendAsync("PUT", $"/{Shop.Index}/_alias/typed", """{"filter":{"type":{"value":"_doc"}}}""")).IsSuccess;
 

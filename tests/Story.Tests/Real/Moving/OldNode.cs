@@ -5,10 +5,10 @@ using Quorum.Stories.Real.Seeds;
 
 namespace Quorum.Stories.Real.Moving;
 
-/// <summary>A cluster of one real node that Quorum did not make.</summary>
+/// <summary>A real single-node cluster that Quorum did not create.</summary>
 internal sealed class OldNode : OldSide, IAsyncDisposable
 {
-    /// <summary>Only this node has the word list and the attribute.</summary>
+    /// <summary>A word list and a node attribute that the old node has and the new cluster lacks.</summary>
     public const string WordList = "stop-words.txt", Attribute = "box";
 
     private readonly DockerClient _engine = new DockerClientBuilder().Build();
@@ -27,7 +27,7 @@ internal sealed class OldNode : OldSide, IAsyncDisposable
 
     public override PlainClient Client { get; }
 
-    /// <summary>Gets the container's id before it starts.</summary>
+    /// <summary>A callback that receives the container's id before the container starts.</summary>
     public Func<string, Task>? Prepare { get; init; }
 
     protected override string BucketPath => "/backups";

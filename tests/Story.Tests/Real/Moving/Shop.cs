@@ -47,10 +47,10 @@ internal sealed class Shop(PlainClient old)
         }
     }
 
-    /// <summary>Changes one product, which leaves the count as it is.</summary>
+    /// <summary>Updates one product without changing the document count.</summary>
     public Task ChangeOneAsync() => SendAsync([Put(AnyProduct())]);
 
-    /// <summary>Reads every document through the alias, and holds its id, version and source against what was written.</summary>
+    /// <summary>Reads every document through the alias, and compares its id, version and source with what was written.</summary>
     /// <returns>The number of documents.</returns>
     public async Task<int> CompareAsync(PlainClient cluster)
     {

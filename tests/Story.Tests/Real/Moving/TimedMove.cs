@@ -5,15 +5,21 @@ using static Quorum.Testing.PromiseBrokenException;
 
 namespace Quorum.Stories.Real.Moving;
 
-/// <summary>Both times are in seconds, from the start of a snapshot until all replicas have started.</summary>
+/// <summary>
+/// The durations of a move's last round and of a plain snapshot and restore. Both are in seconds, from the start of the snapshot until all
+/// replicas have started.
+/// </summary>
 internal sealed record MoveTimes(double Pause, double Plain, string Saw);
 
-/// <summary>Times the pause of a move, and then one plain snapshot and restore of the same data. <c>Bench</c> compiles it too.</summary>
+/// <summary>
+/// Measures how long writes must pause during a move, compared with a plain snapshot and restore of the same data. <c>Bench</c> also
+/// compiles this file.
+/// </summary>
 internal sealed class TimedMove(Lab lab, OldNode old, PlainClient here)
 {
     private const int Products = 1_000_000, RoundsBeforeTheLast = 3, Days = 300, LinesPerDay = 100;
 
-    /// <summary>One large index moves while it is being written to.</summary>
+    /// <summary>Moves one large index while a client writes to it.</summary>
     public async Task<MoveTimes> ShopAsync()
     {
         var shop = new Shop(old.Client);
@@ -38,7 +44,7 @@ internal sealed class TimedMove(Lab lab, OldNode old, PlainClient here)
         return new(pause, await PlainAsync("shop"), $"{compared} documents, each as written, {shop.LaterWrites} writes meanwhile");
     }
 
-    /// <summary>Many small indices behind one alias move, and only the newest changes after the first round.</summary>
+    /// <summary>Moves many small indices that share an alias. Only the newest index changes after the first round.</summary>
     public async Task<MoveTimes> DailyAsync()
     {
         var lines = string.Concat(Enumerable.Range(0, LinesPerDay).Select(line => $"{{\"index\":{{}}}}\n{{\"line\":{line}}}\n"));
@@ -70,7 +76,7 @@ internal sealed class TimedMove(Lab lab, OldNode old, PlainClient here)
         return watch.Elapsed.TotalSeconds;
     }
 
-    /// <summary>It uses an empty repository, and leaves both clusters without these indices.</summary>
+    /// <summary>Times a plain snapshot and restore through an empty repository, then deletes the indices from both clusters.</summary>
     private async Task<double> PlainAsync(string stem)
     {
         const string green = "/_cluster/health?wait_for_status=green";

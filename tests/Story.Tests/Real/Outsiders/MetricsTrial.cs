@@ -6,7 +6,7 @@ using Quorum.Stories.Logins;
 
 namespace Quorum.Stories.Real.Outsiders;
 
-/// <summary>Runs the exporter and Prometheus by the lines of docs/metrics.md. It changes only port, folder and interval.</summary>
+/// <summary>Runs the exporter and Prometheus as docs/metrics.md describes, except for the port, folder and scrape interval.</summary>
 internal sealed class MetricsTrial(Lab lab) : IDisposable
 {
     public static readonly RealTrial Trial = new(
@@ -14,7 +14,7 @@ internal sealed class MetricsTrial(Lab lab) : IDisposable
 
     private const string Nodes = "elasticsearch_cluster_health_number_of_nodes";
 
-    /// <summary>These are read from the client of OpenTelemetry's elasticsearchreceiver.</summary>
+    /// <summary>The paths that OpenTelemetry's elasticsearchreceiver requests, taken from its source code.</summary>
     private static readonly string[] OfOpenTelemetry =
     [
         "/", "/_nodes/_all/", "/_cluster/health", "/_all/_stats/_all", "/_cluster/stats/nodes/_all",
@@ -99,7 +99,7 @@ internal sealed class MetricsTrial(Lab lab) : IDisposable
 
     private Task UntilAsync(string query) => lab.UntilAsync(async () => await AskAsync(query) is not null);
 
-    /// <returns>Null while Prometheus starts, or has no such series.</returns>
+    /// <returns>Null if Prometheus is still starting, or if no series matches the query.</returns>
     private async Task<double?> AskAsync(string query)
     {
         if (_processes.Exists(process => process.HasExited)) throw new PromiseBrokenException($"a program has ended: {Log}");

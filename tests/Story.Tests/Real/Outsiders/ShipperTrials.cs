@@ -9,7 +9,7 @@ using static Quorum.Testing.PromiseBrokenException;
 
 namespace Quorum.Stories.Real.Outsiders;
 
-/// <summary>What log shippers meet on real nodes. These trials leave data streams behind, which the test nodes cannot delete.</summary>
+/// <summary>Tests log shipping on real nodes. These tests leave data streams behind, because the test nodes cannot delete them.</summary>
 internal static partial class ShipperTrials
 {
     public static readonly IReadOnlyList<RealTrial> All =
@@ -21,13 +21,13 @@ internal static partial class ShipperTrials
 
     private const string Pipeline = "filebeat-9.5.0-nginx-access-pipeline";
 
-    /// <summary>The requests are read from libbeat, Filebeat's filesets and logstash-output-elasticsearch.</summary>
+    /// <summary>Replays requests taken from the source code of libbeat, Filebeat's filesets and logstash-output-elasticsearch.</summary>
     private static async Task<Sight> ReplayAsync(Lab lab)
     {
         var page = new Page("docs/log-shippers.md");
         var stream = FilebeatsIndex.Match(page.Files["filebeat.yml"]).Value;
 
-        // The test nodes lack Elastic's template for these names.
+        // The test nodes lack Elastic's built-in index template for logs-*-*.
         await lab.SendAsync("PUT", "/_index_template/streams", """{"index_patterns":["logs-*-*"],"data_stream":{}}""");
         await lab.SendAsync("PUT", $"/_ingest/pipeline/{Pipeline}", """{"processors":[]}""");
         await lab.MustAsync(page.Take(page.Commands[0]));
@@ -45,7 +45,7 @@ internal static partial class ShipperTrials
         await RequireAsync(shipper, 200, ofAModule);
         Assert.Equal(201, await ShipAsync(shipper, new() { ["_index"] = stream, ["pipeline"] = Pipeline }));
 
-        // threats.md says that a shipper can put the mapping of a plain index, and not that of a data stream.
+        // threats.md states that a shipper can update the mapping of a regular index, but not of a data stream.
         Assert.Equal(201, await ShipAsync(shipper, new() { ["_index"] = "logs-plain" }));
         await RequireAsync(shipper, 200, """PUT /logs-plain/_mapping {"runtime":{"message":{"type":"long"}}}""");
         await RequireAsync(shipper, 403, $$$$"""PUT /{{{{stream}}}}/_mapping {"runtime":{"message":{"type":"long"}}}""");
@@ -83,7 +83,7 @@ internal static partial class ShipperTrials
         await story.Stream_WhoseRetentionWouldDeleteIt_IsKeptAndNamed("due", """{"data_retention":"30m"}""", null, isDue: true);
     }
 
-    /// <summary>Gives the stream replicas, so that it outlives the next lost volume.</summary>
+    /// <summary>Adds replicas to the data stream, so that it survives the next loss of a volume.</summary>
     private static async Task ProtectAsync(Lab lab, string stream)
     {
         await lab.SendAsync("PUT", $"/{stream}/_settings", """{"number_of_replicas":1}""");
@@ -91,7 +91,7 @@ internal static partial class ShipperTrials
         await lab.SendAsync("POST", $"/{stream}/_refresh");
     }
 
-    /// <summary>Logs in as both shippers do: with the key's pair in base64.</summary>
+    /// <summary>Creates a client that logs in as Filebeat and Logstash do, with the API key's id and secret in Base64.</summary>
     private static async Task<HttpClient> ClientAsync(Lab lab)
     {
         var given = await new ApplicationTask(lab, "filebeat").ReadVariablesAsync();
@@ -102,7 +102,7 @@ internal static partial class ShipperTrials
         return client;
     }
 
-    /// <returns>The status of the line.</returns>
+    /// <returns>The status code of the log line's item in the bulk response.</returns>
     private static async Task<int> ShipAsync(HttpClient shipper, JsonObject target)
     {
         var lines = $$"""

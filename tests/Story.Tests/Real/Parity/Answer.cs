@@ -3,33 +3,33 @@ using System.Text.RegularExpressions;
 
 namespace Quorum.Stories.Real.Parity;
 
-/// <summary>What a node answered, and the parts of it that two nodes must agree on.</summary>
-/// <param name="warnings">The headers <c>Warning</c>. Only they can explain the answer to HEAD.</param>
+/// <summary>A node's response, with the parts that must be the same on a real and a simulated node.</summary>
+/// <param name="warnings">The <c>Warning</c> headers. A response to HEAD has no body, so only they can explain an error.</param>
 internal sealed partial class Answer(int status, string text, string warnings)
 {
     private const string OwnRefusal = "not modelled by the embedded Elasticsearch";
 
     private readonly JsonObject? _json = text.StartsWith('{') ? JsonNode.Parse(text) as JsonObject : null;
 
-    /// <summary>A bulk or a multi-get answers 200 whatever became of its items. Here the first item decides.</summary>
+    /// <summary>The status code. A bulk or multi-get returns 200 even if items fail, so its first item's status is used.</summary>
     public int Status => (int?)Item?["status"] ?? StatusOfFailedDocument ?? status;
 
     public bool IsSuccess => Status < 300;
 
     public bool IsDenial => Status is 401 or 403;
 
-    /// <summary>The simulator says, in its own name, that it lacks something.</summary>
+    /// <summary>True if the simulator explicitly reports that it does not support the request.</summary>
     public bool IsNotModelled => $"{Reason} {warnings}".Contains(OwnRefusal, StringComparison.Ordinal);
 
     public string Reason => Error is JsonObject error ? $"{error["reason"]}" : $"{Error}";
 
     public string ErrorType => $"{(Error as JsonObject)?["type"]}";
 
-    /// <summary>The indices of the trial that a successful answer tells of.</summary>
+    /// <summary>The test indices that a successful response mentions.</summary>
     public IReadOnlyList<string> Indices =>
         IsSuccess ? [.. Fixture.Indices.Where(index => text.Contains(index, StringComparison.Ordinal))] : [];
 
-    /// <summary>The action that was refused, and the named privileges that would grant it. Empty for any other answer.</summary>
+    /// <summary>The denied action and the privileges that would grant it. Empty if no action was denied.</summary>
     public string MissingRight
     {
         get

@@ -2,8 +2,8 @@ using System.Text;
 
 namespace Quorum.Stories.Real.Parity;
 
-/// <summary>One node, real or simulated. Requests go to it as they are written, past Quorum's client.</summary>
-/// <param name="http">Trusts the node, and has no login of its own.</param>
+/// <summary>Sends raw requests to a real or simulated node, bypassing Quorum's client.</summary>
+/// <param name="http">A client that trusts the node's certificate and adds no credentials.</param>
 internal sealed class AskedNode(HttpMessageInvoker http, Uri address)
 {
     private string _lastScroll = "";

@@ -7,16 +7,16 @@ internal enum Likeness
 {
     Same,
 
-    /// <summary>The simulator says that it lacks this. That misleads nobody.</summary>
+    /// <summary>The simulator reports that it does not support the request. This is acceptable, because it misleads nobody.</summary>
     RefusedByName,
 
-    /// <summary>What works on the simulator would fail on a real node, or show less there.</summary>
+    /// <summary>The request works on the simulator, but fails or returns less on a real node.</summary>
     Kinder,
 
-    /// <summary>The simulator denies, misses or hides what a real node has.</summary>
+    /// <summary>The simulator denies access, returns 404 or omits an index where a real node does not.</summary>
     Misleading,
 
-    /// <summary>Another status, or a refusal that names another action or other privileges.</summary>
+    /// <summary>The responses differ in another way, such as the status, the denied action or the required privileges.</summary>
     Different,
 }
 
@@ -27,7 +27,7 @@ internal sealed record Finding(Likeness Likeness, Login Login, Request Request, 
     public override string ToString() => $"{Likeness}: {Request} as {Login}: real {Real}; simulated {Simulated}";
 }
 
-/// <summary>Sends each request to both nodes, and keeps how their answers compare.</summary>
+/// <summary>Sends each request to a real and a simulated node, and records how the responses compare.</summary>
 internal sealed class Comparison(AskedNode real, AskedNode simulated, Login superuser, CancellationToken cancellation)
 {
     private readonly ConcurrentQueue<Finding> _findings = new();
@@ -43,7 +43,7 @@ internal sealed class Comparison(AskedNode real, AskedNode simulated, Login supe
         return finding;
     }
 
-    /// <summary>Prepares both clusters, as the superuser. It must succeed on both.</summary>
+    /// <summary>Sends a setup request to both clusters as the superuser, and requires success on both.</summary>
     public async Task<Finding> ArrangeAsync(Request request)
     {
         var finding = await SendAsync(superuser, request);
@@ -51,7 +51,7 @@ internal sealed class Comparison(AskedNode real, AskedNode simulated, Login supe
         return finding;
     }
 
-    /// <summary>Removes something from both clusters, if it is there.</summary>
+    /// <summary>Deletes a resource from both clusters, if it exists.</summary>
     public Task RemoveAsync(string target) => SendAsync(superuser, new("DELETE", target));
 
     private async Task<Finding> SendAsync(Login login, Request request)

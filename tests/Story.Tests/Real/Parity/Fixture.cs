@@ -6,7 +6,7 @@ using Quorum.Secrets;
 
 namespace Quorum.Stories.Real.Parity;
 
-/// <summary>The indices, roles and users that the trial gives both clusters. The name of each has the word "parity".</summary>
+/// <summary>The indices, roles and users that the test creates in both clusters. All their names contain "parity".</summary>
 internal sealed class Fixture(Comparison both)
 {
     /// <summary>An index of the application <c>parity</c>.</summary>
@@ -17,7 +17,7 @@ internal sealed class Fixture(Comparison both)
     /// <summary>An index of the application that does not exist until somebody writes to it.</summary>
     public const string Absent = "parity-absent";
 
-    /// <summary>The name of the user, role, template or other thing that the routes read, change and delete.</summary>
+    /// <summary>The name of the user, role, template or other resource that the test requests read, change and delete.</summary>
     public const string Thing = "parity-thing";
 
     private const string Actor = "parity-actor", Keys = "/_security/api_key";
@@ -28,7 +28,9 @@ internal sealed class Fixture(Comparison both)
 
     public string Password { get; } = RandomNumberGenerator.GetHexString(32);
 
-    /// <summary>One user who plays many roles in turn. A new user for each would cost a real node two slow hashes.</summary>
+    /// <summary>
+    /// A single user that is given each role in turn. Creating a user per role would cost a real node two slow password hashes each time.
+    /// </summary>
     private Login ActorLogin => Login.Of(Actor, Password);
 
     public async Task MakeAsync()
@@ -44,7 +46,7 @@ internal sealed class Fixture(Comparison both)
         await UserAsync(Actor, Actor);
     }
 
-    /// <summary>A user for each role that Quorum gives, made from the same definition.</summary>
+    /// <summary>Creates a test user for each of Quorum's roles, using the product's role definitions.</summary>
     public async Task<List<Login>> OurLoginsAsync()
     {
         Account[] accounts = [Account.Reader("parity", [Own, "hidden-*"]), Account.Shipper("parity", ["parity-*"])];
@@ -69,7 +71,7 @@ internal sealed class Fixture(Comparison both)
         return await UserAsync(name, name);
     }
 
-    /// <summary>An API key that may do what both its owner and this role may.</summary>
+    /// <summary>Creates an API key that is limited to the permissions that both its owner and the given role have.</summary>
     public async Task<Login> KeyAsync(Login owner, JsonNode role)
     {
         var body = JsonSerializer.Serialize(new { name = Thing, role_descriptors = new { parity = role } });
@@ -78,14 +80,14 @@ internal sealed class Fixture(Comparison both)
         return new($"a key of {owner}", $"ApiKey {made.Real.Field("encoded")}", $"ApiKey {made.Simulated.Field("encoded")}");
     }
 
-    /// <summary>The actor has this role from now on.</summary>
+    /// <summary>Gives the shared test user the specified role, and returns that user's login.</summary>
     public async Task<Login> ActorWithAsync(object role)
     {
         await MakeAsync($"/_security/role/{Actor}?refresh=false", role);
         return ActorLogin with { Name = $"a user with {JsonSerializer.Serialize(role)}" };
     }
 
-    /// <summary>The actor has this built-in role while <paramref name="act"/> runs.</summary>
+    /// <summary>Gives the shared test user a built-in role while <paramref name="act"/> runs.</summary>
     public async Task AsBuiltInAsync(string role, Func<Login, Task> act)
     {
         await MakeAsync($"/_security/user/{Actor}?refresh=false", new { roles = new[] { role } });
@@ -93,7 +95,7 @@ internal sealed class Fixture(Comparison both)
         await MakeAsync($"/_security/user/{Actor}?refresh=false", new { roles = new[] { Actor } });
     }
 
-    /// <summary>Notes something that a compared request may have made.</summary>
+    /// <summary>Registers a resource for cleanup, because a test request may create it.</summary>
     public void RemoveLater(string target) => _made.Add(target);
 
     public async Task RemoveAsync()

@@ -3,10 +3,10 @@ using Quorum.Secrets;
 
 namespace Quorum.Stories.Real.Parity;
 
-/// <summary>Plays all cases on a real and a simulated cluster, and leaves both as they were.</summary>
+/// <summary>Runs all test cases on a real and a simulated cluster, then cleans up both clusters.</summary>
 internal static class ParityRun
 {
-    /// <summary>It tells the listings that leave out what a user may not see from those that show all.</summary>
+    /// <summary>A role that may monitor only one index. It reveals which list APIs filter their results by permission.</summary>
     private const string WatchesOneIndex =
         $$"""{"cluster":["monitor"],"indices":[{"names":["{{Fixture.Own}}"],"privileges":["monitor"]}]}""";
 

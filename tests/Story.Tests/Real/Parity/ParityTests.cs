@@ -9,7 +9,7 @@ using static Quorum.Testing.PromiseBrokenException;
 
 namespace Quorum.Stories.Real.Parity;
 
-/// <summary>Holds simulated nodes against the lab's real ones.</summary>
+/// <summary>Compares the responses of simulated nodes with the responses of real nodes.</summary>
 internal static class ParityTests
 {
     private const int MostShown = 20, Turns = 4;
@@ -19,7 +19,9 @@ internal static class ParityTests
         "simulated nodes allow and deny what real ones do, and refuse by name what they lack",
         lab => SameAnswersAsync(lab, (_, _) => true));
 
-    /// <summary>The routes that write cannot take turns, because one takes back what another has made.</summary>
+    /// <summary>
+    /// Tests a sample of the read-only routes. Routes that write cannot be sampled, because some of them undo the changes of others.
+    /// </summary>
     public static readonly RealTrial Share = new(
         "parity-share",
         "parity, for restores, logins, and a share of the routes that read",
@@ -57,8 +59,8 @@ internal static class ParityTests
         return routes!;
     }
 
-    /// <param name="Http">It has no login: each request brings its own.</param>
-    /// <param name="Superuser">The header <c>Authorization</c> of <c>elastic</c>.</param>
+    /// <param name="Http">A client without credentials. Each request sets its own.</param>
+    /// <param name="Superuser">The <c>Authorization</c> header for the user <c>elastic</c>.</param>
     private sealed record WayIn(HttpMessageInvoker Http, Uri Node, string Superuser) : IDisposable
     {
         public static async Task<WayIn> OpenAsync(Lab lab)

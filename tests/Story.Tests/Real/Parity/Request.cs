@@ -5,19 +5,19 @@ namespace Quorum.Stories.Real.Parity;
 /// <param name="Target">The path with its query.</param>
 internal sealed record Request(string Method, string Target, string? Body = null)
 {
-    /// <summary>Stands in a body for the id of the scroll that was opened last. Each node makes its own ids.</summary>
+    /// <summary>A placeholder in a request body for the latest scroll id, which is different on each node.</summary>
     public const string LastScroll = "LAST-SCROLL";
 
-    /// <summary>The user whose rights the sender asks for.</summary>
+    /// <summary>The user to impersonate with Elasticsearch's run-as feature.</summary>
     public string? RunAs { get; init; }
 
-    /// <summary>What tells this request from others with the same target. The body is never shown: it may hold a password.</summary>
+    /// <summary>A label that distinguishes requests to the same path. The body is not shown, because it may contain a password.</summary>
     public string? Note { get; init; }
 
-    /// <summary>A real node runs several actions for it at once. Where more than one fails, chance picks the error.</summary>
+    /// <summary>True if a real node runs several actions in parallel for this request, and may return the error of any of them.</summary>
     public bool FailsInAnyOrder { get; init; }
 
-    /// <summary>Both nodes must give the same JSON, or the same type of error.</summary>
+    /// <summary>True if both nodes must return the same JSON, or the same type of error.</summary>
     public bool ComparesContent { get; init; }
 
     public override string ToString()
@@ -30,8 +30,8 @@ internal sealed record Request(string Method, string Target, string? Body = null
     }
 }
 
-/// <summary>Who sends a request. Its secret may differ between the two clusters.</summary>
-/// <param name="OnReal">The header <c>Authorization</c>; null for none.</param>
+/// <summary>The sender of a request. The credentials may differ between the real and the simulated cluster.</summary>
+/// <param name="OnReal">The <c>Authorization</c> header for the real cluster, or null to send none.</param>
 internal sealed record Login(string Name, string? OnReal, string? OnSimulated)
 {
     public static Login Of(string user, string password) => new(user, Basic(user, password), Basic(user, password));

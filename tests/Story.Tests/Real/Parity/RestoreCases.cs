@@ -1,10 +1,12 @@
 namespace Quorum.Stories.Real.Parity;
 
-/// <summary>The calls of a restore, in an order that meets each rule. Both nodes must give the same content.</summary>
-/// <remarks>It makes no data stream, because the test nodes cannot delete one.</remarks>
+/// <summary>
+/// A sequence of requests that exercises Elasticsearch's rules for restores. The real and the simulated node must return the same content.
+/// </summary>
+/// <remarks>Data streams are not covered, because the test nodes cannot delete them.</remarks>
 internal static class RestoreCases
 {
-    /// <summary>One request a line: method, target and body. An indented line goes on with the one before.</summary>
+    /// <summary>One request per line: method, path and body. An indented line continues the previous line.</summary>
     private const string Script = """
         PUT /_snapshot/saves {"type":"fs","settings":{"location":"saves"}}
         PUT /saved-000001 {"settings":{"number_of_shards":2,"number_of_replicas":0,"refresh_interval":"5s"},

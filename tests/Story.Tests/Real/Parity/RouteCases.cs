@@ -1,12 +1,12 @@
 namespace Quorum.Stories.Real.Parity;
 
-/// <summary>Every route of the simulator, with every kind of index name, as every login.</summary>
+/// <summary>Tests every API route of the simulator with every kind of index name and every login.</summary>
 internal sealed class RouteCases(Comparison both, Fixture fixture)
 {
     private static readonly Request OpenScroll = new("POST", $"/{Fixture.Own}/_search?scroll=10s&size=1");
 
     /// <param name="nobody">A user without a role.</param>
-    /// <param name="logins">The strongest last: what one of them deletes is gone for those that follow.</param>
+    /// <param name="logins">The most privileged login must be last, because it may delete resources that the others need.</param>
     public async Task RunAsync(IEnumerable<SimulatedRoute> routes, Login nobody, IReadOnlyList<Login> logins)
     {
         fixture.RemoveLater($"/{Fixture.Absent}");
@@ -19,10 +19,16 @@ internal sealed class RouteCases(Comparison both, Fixture fixture)
         }
     }
 
-    /// <summary>Documents are deleted before indices are blocked, and whole things go last.</summary>
+    /// <summary>
+    /// Returns a sort key that puts DELETE routes last. Document deletions stay earlier, because they must run before writes to the indices
+    /// are blocked.
+    /// </summary>
     private static int Turn(SimulatedRoute route) => route.Deletes && !route.Path.Contains("/_doc/", StringComparison.Ordinal) ? 1 : 0;
 
-    /// <summary>A request that a real node cannot read is refused before rights are looked at, and would prove nothing.</summary>
+    /// <summary>
+    /// Checks that the route's sample request is valid. A real node rejects a malformed request before it checks permissions, so such a
+    /// request would prove nothing.
+    /// </summary>
     private async Task RequireValidSampleAsync(SimulatedRoute route, Login nobody)
     {
         var real = (await SendAsync(route, route.Plain, nobody)).Real;
@@ -46,7 +52,7 @@ internal sealed class RouteCases(Comparison both, Fixture fixture)
     {
         if (route.Path == "/_search/scroll")
         {
-            // A login that cannot open a scroll asks for the superuser's.
+            // A login that cannot open its own scroll uses the superuser's scroll id.
             await both.ArrangeAsync(OpenScroll);
             await both.CompareAsync(login, OpenScroll);
         }
@@ -54,7 +60,7 @@ internal sealed class RouteCases(Comparison both, Fixture fixture)
         return await both.CompareAsync(login, request);
     }
 
-    /// <summary>The actions that the simulator asks for must be enough for a real node, and a real node must miss each of them.</summary>
+    /// <summary>Checks that a real node requires exactly the same security actions for a route as the simulator does.</summary>
     private async Task WithSingleActionsAsync(SimulatedRoute route)
     {
         if (route.Actions.Length == 0) return;

@@ -3,7 +3,8 @@ namespace Quorum.Stories.Real.Parity;
 internal sealed record RouteSample(string? Body = null, string Query = "");
 
 /// <summary>
-/// What a route needs to be a valid request that harms nothing. A real node reads a request before it looks at the sender's rights.
+/// The bodies and query strings that make each route's test request valid and harmless. Requests must be valid, because a real node parses
+/// a request before it checks permissions.
 /// </summary>
 internal static class RouteSamples
 {
@@ -13,7 +14,7 @@ internal static class RouteSamples
     private const string Template = """{"index_patterns":["parity-template-*"]}""";
     private const string Scroll = $$"""{"scroll_id":["{{Request.LastScroll}}"]}""";
 
-    /// <summary>Parts of the routes that the test nodes do not have, so nothing can be compared.</summary>
+    /// <summary>Path fragments of the routes that cannot be compared, because the real test nodes lack these APIs.</summary>
     public static readonly string[] LackedByTestNodes =
     [
         "/_xpack", "/_data_stream", "/_ilm/explain", "/_ilm/move", "/_execute", "/_slm/start", "/_slm/stop", "/_mount",

@@ -3,7 +3,10 @@ using System.Text.Json.Nodes;
 
 namespace Quorum.Stories.Real.Parity;
 
-/// <summary>What no list of routes shows: run-as, odd names and passwords, patterns, built-in roles, and calls on oneself.</summary>
+/// <summary>
+/// Security cases that testing each route does not cover: run-as, unusual names and passwords, index patterns, built-in roles, and users
+/// who change their own account.
+/// </summary>
 internal sealed class SecurityCases(Comparison both, Fixture fixture)
 {
     private const string Users = "/_security/user", Roles = "/_security/role";
@@ -20,7 +23,7 @@ internal sealed class SecurityCases(Comparison both, Fixture fixture)
     private static readonly string[] BuiltInUsers =
         ["kibana", "kibana_system", "logstash_system", "beats_system", "apm_system", "remote_monitoring_user", "_system", "_xpack"];
 
-    /// <summary>As JSON.</summary>
+    /// <summary>Unusual passwords, written as JSON values.</summary>
     private static readonly string[] OddPasswords =
         ["\"\"", "\"12345\"", "\"123456\"", "\"      \"", "\"pässwört\"", "\"a:b:c:d\"", "12345678", "true", "null", "[\"123456\"]", "{}"];
 
@@ -37,7 +40,7 @@ internal sealed class SecurityCases(Comparison both, Fixture fixture)
         "/parity/", "/^parity-own$/", "/~(parity-.*)/", "/@&~(\\..*)/", "/parity-\\w{3}/", "/parity", "/(parity/", "parity-own,x",
     ];
 
-    /// <summary>Real calls that the simulator has no route for, or whose path resembles that of a route.</summary>
+    /// <summary>Elasticsearch requests that the simulator has no route for, or could mistake for a route with a similar path.</summary>
     private static readonly Request[] Neighbours =
     [
         new("GET", $"/{Fixture.Own}"), new("GET", $"/{Fixture.Own}/_mapping"), new("GET", "/_alias"), new("GET", "/_nodes/usage"),
@@ -86,7 +89,7 @@ internal sealed class SecurityCases(Comparison both, Fixture fixture)
         }
     }
 
-    /// <summary>Which actions these need depends on what they ask for.</summary>
+    /// <summary>Compares requests for node statistics, whose required permissions depend on the requested metrics.</summary>
     private async Task NodeStatsAsync()
     {
         string[] cluster = ["cluster:monitor/state", "cluster:monitor/nodes/*"];
@@ -103,7 +106,7 @@ internal sealed class SecurityCases(Comparison both, Fixture fixture)
             await PutAndDeleteAsync($"{Roles}/{name}", new { });
         }
 
-        // Without a password, so that nothing of a built-in user changes.
+        // The request has no password, so it cannot change a built-in user.
         foreach (var name in BuiltInUsers) await PutAndDeleteAsync($"{Users}/{name}", new { roles = Array.Empty<string>() });
     }
 
@@ -176,7 +179,7 @@ internal sealed class SecurityCases(Comparison both, Fixture fixture)
             await fixture.AsBuiltInAsync(role.Key, user => Task.WhenAll(requests.Select(request => both.CompareAsync(user, request))));
     }
 
-    /// <summary>A write also needs the rights to make its index and to add its fields.</summary>
+    /// <summary>Compares writes that also need permission to create the index or to add fields to its mapping.</summary>
     private async Task WritingAsync()
     {
         string[][] rights =

@@ -2,15 +2,15 @@ using System.Text.RegularExpressions;
 
 namespace Quorum.Stories.Real.Parity;
 
-/// <summary>A route of the simulated nodes, as the embedded AWS lists it, and the requests that try it.</summary>
-/// <param name="Path">With <c>{name}</c> for any text, and <c>{name?}</c> for any or none.</param>
-/// <param name="Actions">What the simulator asks of a role.</param>
+/// <summary>An API route of the simulated nodes, as listed by the embedded AWS, and the requests that test the route.</summary>
+/// <param name="Path">A path template, where <c>{name}</c> is a required segment and <c>{name?}</c> is an optional segment.</param>
+/// <param name="Actions">The security actions that the simulator requires a role to allow.</param>
 internal sealed partial record SimulatedRoute(string[] Methods, string Path, string[] Actions)
 {
     /// <summary>The index of users and roles, and a restricted index that neither cluster has.</summary>
     private static readonly string[] Restricted = [".security-7", ".tasks"];
 
-    /// <summary>The wildcard matches only the trial's indices, so a change reaches nobody else's.</summary>
+    /// <summary>The index names to test. The wildcard matches only this test's indices, so no other index is changed.</summary>
     private static readonly string[] Names =
         [.. Fixture.Indices, Fixture.Absent, .. Restricted, "*parity*", $"{Fixture.Own},{Fixture.Foreign}"];
 
@@ -24,10 +24,10 @@ internal sealed partial record SimulatedRoute(string[] Methods, string Path, str
 
     private bool TakesIndex => Path.Contains("{index", StringComparison.Ordinal);
 
-    /// <summary>The request about an index that exists, or about none.</summary>
+    /// <summary>The basic request for this route. If the route takes an index, the request uses an existing index.</summary>
     public Request Plain => For(Fixture.Own);
 
-    /// <summary>One request for each kind of index name.</summary>
+    /// <summary>Returns one request for each kind of index name.</summary>
     public IEnumerable<Request> Requests()
     {
         if (!TakesIndex) return [Plain];

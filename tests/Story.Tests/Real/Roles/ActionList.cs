@@ -1,13 +1,13 @@
 namespace Quorum.Stories.Real.Roles;
 
-/// <summary>One thing that a role may do.</summary>
-/// <param name="Place"><see cref="Cluster"/>, or which kind of index: own, other or system.</param>
+/// <summary>An action that a role allows.</summary>
+/// <param name="Place"><see cref="Cluster"/> for a cluster action, or the kind of index: own, other or system.</param>
 internal sealed record Grant(string Role, string Place, string Action)
 {
     public const string Cluster = "cluster";
 }
 
-/// <summary>Reads <c>actions.txt</c>, whose head describes its form.</summary>
+/// <summary>Parses <c>actions.txt</c>. The format is described at the top of that file.</summary>
 internal static class ActionList
 {
     public const string File = NodeActions.Folder + "/actions.txt";

@@ -4,7 +4,7 @@ using static Quorum.Testing.PromiseBrokenException;
 
 namespace Quorum.Stories.Real.Roles;
 
-/// <summary>An action of Elasticsearch: the unit in which a node allows or refuses.</summary>
+/// <summary>An Elasticsearch action, which is the smallest operation that a role can allow.</summary>
 /// <param name="Privileges">The named privileges that grant it.</param>
 internal sealed record NodeAction(string Name, bool IsOfCluster, IReadOnlyList<string> Privileges);
 
@@ -13,7 +13,7 @@ internal static class NodeActions
 {
     public const string Folder = "tests/Story.Tests/Real/Roles";
 
-    /// <summary>8.19 has about 490. Far fewer means that its jars were not found.</summary>
+    /// <summary>Elasticsearch 8.19 has about 490 actions. A much lower count means that its JAR files were not found.</summary>
     private const int LeastActions = 400;
 
     private const string Script = """

@@ -2,7 +2,7 @@ using Quorum.Secrets;
 
 namespace Quorum.Stories.Real.Roles;
 
-/// <summary>The pipeline's roles as a cluster has them that was last deployed before they became narrow.</summary>
+/// <summary>The pipeline's Elasticsearch roles as an earlier release defined them, before their permissions were reduced.</summary>
 internal static class ReleasedRoles
 {
     private static readonly string[] Looking =

@@ -6,14 +6,14 @@ using static Quorum.Testing.PromiseBrokenException;
 
 namespace Quorum.Stories.Real.Roles;
 
-/// <summary>Holds each of Quorum's roles against every action that a real node knows.</summary>
+/// <summary>Checks each of Quorum's roles against every action that a real node supports.</summary>
 internal static class RoleActionTests
 {
     public static readonly RealTrial Listed = new(
         "role-actions", "Deploy narrows the roles of an earlier release; each then has the actions of its list, and no other", RunAsync);
 
-    /// <param name="Role">As <c>actions.txt</c> names it.</param>
-    /// <param name="OwnIndex">An index that is meant for it.</param>
+    /// <param name="Role">The role's name in <c>actions.txt</c>.</param>
+    /// <param name="OwnIndex">An index that the role is meant to use.</param>
     private sealed record Holder(string Role, string User, string OwnIndex);
 
     private static async Task<Sight> RunAsync(Lab lab)
@@ -31,7 +31,7 @@ internal static class RoleActionTests
         await node.UserAsync(Account.Application("till").WithRights(ApplicationRights.Narrow));
         var after = await GrantsAsync(node, holders, actions);
 
-        // The list is for all versions, so it has actions that these nodes lack.
+        // The list covers all Elasticsearch versions, so it includes actions that these nodes lack.
         var known = actions.Select(action => action.Name).ToHashSet();
         var lines = await File.ReadAllLinesAsync(Path.Combine(ProcessRun.Repository, ActionList.File), lab.Cancellation);
         var listed = ActionList.Parse(lines).Where(grant => known.Contains(grant.Action)).ToList();
@@ -78,8 +78,8 @@ internal static class RoleActionTests
         return grants;
     }
 
-    // A node reads an action in a question as "all that begin like it", and says no for a named privilege that has just that action.
-    // So the named privileges are asked for too.
+    // _has_privileges treats an action name as a prefix, so it returns false if a named privilege grants only that exact action. The
+    // request therefore also includes the named privileges.
     private static IEnumerable<string> Names(List<NodeAction> actions) =>
         actions.SelectMany(action => action.Privileges.Append(action.Name)).Distinct();
 

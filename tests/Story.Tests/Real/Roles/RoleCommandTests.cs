@@ -3,7 +3,7 @@ using static Quorum.Testing.PromiseBrokenException;
 
 namespace Quorum.Stories.Real.Roles;
 
-/// <summary>The narrow roles are wide enough: the commands that log in with them meet no refusal.</summary>
+/// <summary>Checks that Quorum's least-privilege roles allow every request that its commands send.</summary>
 internal static partial class RoleCommandTests
 {
     public static readonly RealTrial Unrefused =
@@ -43,7 +43,7 @@ internal static partial class RoleCommandTests
         return new($"no refusal in {string.Join(", ", commands.Select(command => command.Split(' ')[0]))}");
     }
 
-    // A command may go on after a refusal and only mention it, so its exit code is not enough.
+    // A command may report a denied request and still succeed, so checking its exit code is not enough.
     private static async Task RunAsync(Lab lab, string command)
     {
         var run = await lab.MustAsync(command);

@@ -5,7 +5,7 @@ using static Quorum.Testing.PromiseBrokenException;
 
 namespace Quorum.Stories.Real.Roles;
 
-/// <summary>What the manual says of each role, by the requests that would prove it wrong.</summary>
+/// <summary>Checks the manual's claims about each role by sending requests that could disprove them.</summary>
 internal static partial class RoleTests
 {
     public static readonly IReadOnlyList<RealTrial> All =
@@ -17,7 +17,7 @@ internal static partial class RoleTests
         RoleCommandTests.Unrefused,
     ];
 
-    /// <summary>The same on the next major version, which has more actions. The first of them makes the cluster.</summary>
+    /// <summary>The role tests for the next major version, which has more actions. The first test creates the cluster.</summary>
     public static readonly IReadOnlyList<RealTrial> OnNextMajor =
     [
         new("role-cluster-9", $"three nodes of {Lab.NextMajor} form one cluster", RollTests.FirstAsync),
@@ -37,7 +37,7 @@ internal static partial class RoleTests
         string[] refused =
         [
             $"POST /billing-1/_validate/query?rewrite=true {AllValues}",
-            "GET /_tasks?detailed&filter_path=**.description", // the task of a write shows its document
+            "GET /_tasks?detailed&filter_path=**.description", // A write task's description contains the document.
             "GET /billing-1/_search",
             "GET /billing-1/_termvectors/1",
         ];
@@ -120,7 +120,7 @@ internal static partial class RoleTests
         foreach (Match variable in ShellVariable().Matches(text).Reverse())
             text = text.Replace($"${variable.Groups["name"]}", variable.Groups["value"].Value, StringComparison.Ordinal);
 
-        // A function's argument is the repository, and its sum is a time.
+        // In the shell script, $1 is the snapshot repository, and the arithmetic expression is a timestamp.
         text = ShellSum().Replace(text, "1").Replace("$1", "quorum", StringComparison.Ordinal);
 
         var requests = path.Matches(text).Select(match => $"GET /{match.Groups["path"].Value}").ToList();
@@ -128,7 +128,7 @@ internal static partial class RoleTests
         return requests;
     }
 
-    // Of the values in double quotes, only a query is a part of a path.
+    // A double-quoted value is matched only if it is a query string, because the others are not used in request paths.
     [GeneratedRegex("""\b(?<name>[a-z]+)=('(?<value>[^']+)'|"(?<value>\w+=[^"]+)")""")]
     private static partial Regex ShellVariable();
 

@@ -14,14 +14,14 @@ internal sealed record Answer(HttpStatusCode Status, string Body)
     public override string ToString() => $"{(int)Status} {Body[..Math.Min(Body.Length, 300)]}";
 }
 
-/// <summary>Sends requests to a real node as any of its users. In the end it deletes what the test has made.</summary>
+/// <summary>Sends requests to a real node as any user. When disposed, it deletes what the test created.</summary>
 internal sealed class UserRequests(Lab lab, ProvisionedCluster cluster, HttpClient http) : IAsyncDisposable
 {
     public const string Superuser = LoginReader.Superuser;
 
     private readonly List<string> _accounts = [];
 
-    /// <summary>Paths that are deleted at the end, if they exist.</summary>
+    /// <summary>The API paths of resources to delete after the test, if they exist.</summary>
     public List<string> Leftovers { get; } = [];
 
     public static async Task<UserRequests> OpenAsync(Lab lab)
@@ -34,8 +34,8 @@ internal sealed class UserRequests(Lab lab, ProvisionedCluster cluster, HttpClie
 
     public async Task<string> UserAsync(ClusterUse use) => (await cluster.LoginAsync(use, lab.Cancellation))!.User;
 
-    /// <summary>Makes the account as the commands do.</summary>
-    /// <returns>Its user.</returns>
+    /// <summary>Creates the account in the same way as Quorum's commands do.</summary>
+    /// <returns>The account's Elasticsearch user name.</returns>
     public async Task<string> UserAsync(Account account)
     {
         var accounts = await AccountsAsync();
@@ -73,7 +73,7 @@ internal sealed class UserRequests(Lab lab, ProvisionedCluster cluster, HttpClie
         }
     }
 
-    /// <summary>Sends all of them, so that one run names every request that got through.</summary>
+    /// <summary>Checks that every request is denied. A failure lists all requests that were not denied, not only the first.</summary>
     public async Task RequireRefusedAsync(IEnumerable<string> users, IReadOnlyList<string> requests)
     {
         var through = new List<string>();

@@ -2,14 +2,12 @@ using System.Text.Json.Nodes;
 
 namespace Quorum.Stories.Real.Seeds;
 
-/// <summary>
-/// Goes on writing while data is brought back. Its writes may be refused, but none that was taken may be lost.
-/// </summary>
+/// <summary>A client that keeps writing during a restore. Writes may be rejected, but no acknowledged write may be lost.</summary>
 internal sealed class BusyClient(Lab lab, PlainClient client, IReadOnlyList<string> indices)
 {
     private const string Prefix = "busy-";
 
-    /// <summary>With one search a shard, every document must still be read.</summary>
+    /// <summary>Limits the writes, so that a single search per shard can still return every document.</summary>
     private const int MostWrites = 1500;
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);

@@ -3,19 +3,19 @@ using System.Text.Json.Nodes;
 
 namespace Quorum.Stories.Real.Seeds;
 
-/// <summary>All that a client can read of one open index.</summary>
-/// <param name="Definition">Its aliases, mappings and settings, and its data stream.</param>
+/// <summary>Everything that a client can read from one open index.</summary>
+/// <param name="Definition">The index's aliases, mappings, settings and data stream.</param>
 /// <param name="Shards">
 /// The documents of each shard by id, with their version, routing and the searches that find them.
 /// </param>
 internal sealed record IndexReading(JsonObject Definition, IReadOnlyList<Dictionary<string, JsonObject>> Shards)
 {
     /// <summary>
-    /// From 9.2 on, a vector that is read and written again may move by the last digit of a 32-bit number.
+    /// The tolerance for vectors. Since Elasticsearch 9.2, reading and rewriting a vector can change the last digit of its 32-bit floats.
     /// </summary>
     private const double Rounding = 1e-6;
 
-    /// <summary>Elasticsearch changes these in every restore onto a closed index, or in every closing.</summary>
+    /// <summary>Settings that Elasticsearch itself changes when it closes an index, or restores over a closed index.</summary>
     private static readonly string[] OwnSettings = ["index.history.uuid", "index.verified_before_close"];
 
     public static async Task<JsonObject> DefinitionAsync(PlainClient client, string index)
@@ -54,7 +54,7 @@ internal sealed record IndexReading(JsonObject Definition, IReadOnlyList<Diction
         return new(definition, shards);
     }
 
-    /// <returns>The first place where the two differ, with both values; null when they do not.</returns>
+    /// <returns>The path of the first difference with both values, or null if there is no difference.</returns>
     public static string? Difference(JsonNode? wanted, JsonNode? found, bool allowsRounding = false, string path = "")
     {
         if (wanted is JsonObject before && found is JsonObject after)
@@ -70,7 +70,7 @@ internal sealed record IndexReading(JsonObject Definition, IReadOnlyList<Diction
         return $"{path} is {found?.ToJsonString() ?? "missing"}, and should be {wanted?.ToJsonString() ?? "absent"}";
     }
 
-    /// <summary>A shard's documents as one value, without those of the client that writes meanwhile.</summary>
+    /// <summary>Returns a shard's documents as one JSON object, excluding documents that were written during the restore.</summary>
     public JsonObject Content(int shard) => new(Shards[shard]
         .Where(document => !BusyClient.HasWritten(document.Key))
         .Select(document => KeyValuePair.Create(document.Key, (JsonNode?)document.Value.DeepClone())));

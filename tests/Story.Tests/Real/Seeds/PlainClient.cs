@@ -5,13 +5,13 @@ using static Quorum.Testing.PromiseBrokenException;
 namespace Quorum.Stories.Real.Seeds;
 
 /// <summary>
-/// Asks one node as <c>elastic</c>, past Quorum's client, so that a fault of that cannot hide itself.
+/// Sends requests to one node as <c>elastic</c>. It bypasses Quorum's client, so that a bug in that client cannot affect the test's checks.
 /// </summary>
 internal sealed class PlainClient(HttpClient http, Lab lab) : IDisposable
 {
     public bool IsReal => lab.IsReal;
 
-    /// <param name="slot">Its place among the cluster's slots.</param>
+    /// <param name="slot">The slot's position in the cluster's list of slots.</param>
     public static async Task<PlainClient> OpenAsync(Lab lab, int slot) => new(await lab.HttpAsync(slot), lab);
 
     public async Task<(bool IsSuccess, string Text)> TrySendAsync(string method, string path, string? body)
@@ -23,7 +23,7 @@ internal sealed class PlainClient(HttpClient http, Lab lab) : IDisposable
         return (answer.IsSuccessStatusCode, await answer.Content.ReadAsStringAsync(lab.Cancellation));
     }
 
-    /// <summary>It must succeed.</summary>
+    /// <summary>Sends a request that must succeed.</summary>
     public async Task<JsonNode> SendAsync(string method, string path, string? body = null)
     {
         var (isSuccess, text) = await TrySendAsync(method, path, body);
@@ -39,8 +39,8 @@ internal sealed class PlainClient(HttpClient http, Lab lab) : IDisposable
     public Task UntilGreenAsync() =>
         GetAsync("/_cluster/health?wait_for_status=green&wait_for_no_relocating_shards=true&timeout=90s");
 
-    /// <summary>Each index with <c>open</c> or <c>close</c>.</summary>
-    /// <param name="part">What its name has in it.</param>
+    /// <summary>Returns the matching indices with their status, <c>open</c> or <c>close</c>.</summary>
+    /// <param name="part">Text that the index name must contain.</param>
     public async Task<Dictionary<string, string>> IndicesAsync(string part)
     {
         var rows = await GetAsync("/_cat/indices?format=json&h=index,status&expand_wildcards=all");
@@ -48,7 +48,7 @@ internal sealed class PlainClient(HttpClient http, Lab lab) : IDisposable
             .ToDictionary(row => $"{row!["index"]}", row => $"{row!["status"]}");
     }
 
-    /// <summary>The shards that have no primary, as <c>books[0]</c>.</summary>
+    /// <summary>Returns the shards that have no primary, in the form <c>books[0]</c>.</summary>
     public async Task<List<string>> LostShardsAsync()
     {
         var rows = await GetAsync("/_cat/shards?format=json&h=index,shard,prirep,state");

@@ -2,8 +2,8 @@ using System.Text.Json.Nodes;
 
 namespace Quorum.Stories.Real.Seeds;
 
-/// <summary>Judges what the printed commands have made of a seed's cluster. It collects every broken law.</summary>
-/// <param name="lost">The shards that had no primary after the loss, as <c>books[0]</c>.</param>
+/// <summary>Checks a generated cluster after the suggested recovery commands have run, and collects every violated property.</summary>
+/// <param name="lost">The shards that had no primary after the volume was lost, in the form <c>books[0]</c>.</param>
 internal sealed class RestoreLaws(Lab lab, PlainClient client, SeededHistory history, List<string> lost)
 {
     private const string Beside = "restored-";
@@ -13,12 +13,10 @@ internal sealed class RestoreLaws(Lab lab, PlainClient client, SeededHistory his
 
     public List<string> Broken { get; } = [];
 
-    /// <summary>What became of each lost shard, in a word or two.</summary>
+    /// <summary>A short label for the outcome of each lost shard.</summary>
     public List<string> Fates { get; } = [];
 
-    /// <summary>
-    /// Law 2: only a confirmed command gives up a shard or replaces an index, and a warning comes first.
-    /// </summary>
+    /// <summary>Checks property 2: only a confirmed command may discard a shard or replace an index, and only after a warning.</summary>
     public async Task BeforeAsync(string command)
     {
         var traces = await TracesAsync();
@@ -64,7 +62,7 @@ internal sealed class RestoreLaws(Lab lab, PlainClient client, SeededHistory his
     }
 
     /// <summary>
-    /// Laws 4 and 5: a deleted index comes back from its best snapshot, and takes no alias from another.
+    /// Checks properties 4 and 5: a deleted index is restored from its best snapshot, and does not take an alias away from another index.
     /// </summary>
     public async Task JudgeRestoredAsync(string deleted)
     {
@@ -77,7 +75,7 @@ internal sealed class RestoreLaws(Lab lab, PlainClient client, SeededHistory his
             var aliases = before.Definition["aliases"]!.AsObject();
             Compare($"law 4: of {name},", aliases, (await IndexReading.DefinitionAsync(client, name))["aliases"]);
 
-            // The old index of a rollover shares the alias for reading. That must not change who gets the writes.
+            // A rolled-over index may share the alias for reads, but the alias's write index must stay the same.
             var shared = aliases.Where(alias => restored.Definition["aliases"]![alias.Key] is not null);
             foreach (var (alias, today) in shared)
             {
@@ -87,7 +85,10 @@ internal sealed class RestoreLaws(Lab lab, PlainClient client, SeededHistory his
         }
     }
 
-    /// <summary>A data stream rolls over once, and only if its write index has lost a shard.</summary>
+    /// <summary>
+    /// Returns true unless the index comes from an expected rollover. A data stream may roll over once, and only if its write index lost a
+    /// shard.
+    /// </summary>
     private bool IsNoSuccessor(string index)
     {
         if (!index.StartsWith(".ds-", StringComparison.Ordinal)) return true;
@@ -144,7 +145,7 @@ internal sealed class RestoreLaws(Lab lab, PlainClient client, SeededHistory his
         if (difference is not null) Broken.Add($"{where} {difference}");
     }
 
-    /// <summary>What changes when a shard is given up, or when an index is deleted or replaced.</summary>
+    /// <summary>Returns a fingerprint that changes when a lost shard is discarded, or when an index is deleted or replaced.</summary>
     private async Task<string> TracesAsync()
     {
         const string ids = "filter_path=*.settings.index.uuid,*.settings.index.history";

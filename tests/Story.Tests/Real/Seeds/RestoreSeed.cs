@@ -4,10 +4,10 @@ using static Quorum.Testing.PromiseBrokenException;
 namespace Quorum.Stories.Real.Seeds;
 
 /// <summary>
-/// A bad day that a seed makes up. Indices of many kinds are written, saved and changed, and a volume is lost. Somebody
-/// follows only what is printed, and the laws of getting data back are checked by reading everything.
+/// An incident that is generated from a random seed. The test writes, snapshots and changes many kinds of indices, and then destroys a
+/// volume. It follows only Quorum's printed advice, and reads all data back to check the restore.
 /// </summary>
-/// <remarks>The seed fixes all but the places of the shards, which Elasticsearch chooses.</remarks>
+/// <remarks>The seed determines everything except shard allocation, which Elasticsearch decides.</remarks>
 internal sealed class RestoreSeed(int seed, Lab lab)
 {
     public const string Promise =
@@ -17,7 +17,10 @@ internal sealed class RestoreSeed(int seed, Lab lab)
 
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(10);
 
-    /// <summary>It leaves empty data streams behind, so only another seed can follow it on its cluster.</summary>
+    /// <summary>
+    /// Creates the end-to-end test for the seeds. The test leaves empty data streams behind, so only another seed's test can reuse its
+    /// cluster.
+    /// </summary>
     public static RealTrial TrialOf(string name, params int[] seeds) => new(name, Promise, async lab =>
     {
         var seen = new List<string>();
@@ -48,7 +51,7 @@ internal sealed class RestoreSeed(int seed, Lab lab)
         }
         finally
         {
-            // What cannot be cleared fails the next seed's start, and must not hide this one's result.
+            // A cleanup error must not hide this seed's result. Any leftovers make the next seed fail at its start.
             lab.Begin(Limit);
             await history.ClearAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
@@ -90,7 +93,7 @@ internal sealed class RestoreSeed(int seed, Lab lab)
             + (deleted is null ? "" : $", {deleted} deleted and restored");
     }
 
-    /// <summary>Deletes a saved index whose alias has gone on to another, and asks for it back.</summary>
+    /// <summary>Deletes and restores an index whose alias has moved to another index since the snapshot.</summary>
     /// <returns>Null when the seed has no such index.</returns>
     private async Task<string?> RestoreDeletedAsync(PlainClient client, SeededHistory history, RestoreLaws laws)
     {

@@ -5,7 +5,8 @@ using static Quorum.Testing.PromiseBrokenException;
 namespace Quorum.Stories.Real.Seeds;
 
 /// <summary>
-/// Lives a seed's life up to the loss of a volume, and notes what could be read at each snapshot and at the end.
+/// Runs a seed's generated writes and snapshots, up to the loss of a volume. Records the indices' content at each snapshot and just before
+/// the loss.
 /// </summary>
 /// <param name="victim">The slot whose volume is lost.</param>
 internal sealed class SeededHistory(Lab lab, PlainClient client, int seed, string victim)
@@ -15,15 +16,15 @@ internal sealed class SeededHistory(Lab lab, PlainClient client, int seed, strin
     private readonly Random _random = new(seed);
     private int _round;
 
-    /// <summary>The name of each of the seed's indices has this in it.</summary>
+    /// <summary>Text that appears in the name of every index of this seed.</summary>
     public string Mark => $"seed{seed}-";
 
     public List<SeededIndex> Indices { get; private set; } = [];
 
-    /// <summary>Each concrete index as the newest snapshot that holds it has it, or as its outdated copy has.</summary>
+    /// <summary>The recoverable content of each concrete index, from its newest snapshot or from its stale replica.</summary>
     public Dictionary<string, IndexReading> Saved { get; } = [];
 
-    /// <summary>Each concrete index just before the loss.</summary>
+    /// <summary>The content of each concrete index just before the volume was lost.</summary>
     public Dictionary<string, IndexReading> Before { get; } = [];
 
     public HashSet<string> Closed { get; } = [];
@@ -51,7 +52,7 @@ internal sealed class SeededHistory(Lab lab, PlainClient client, int seed, strin
     }
 
     /// <summary>
-    /// Deletes the seed's indices. The test nodes cannot delete a data stream, so it stays empty and safe.
+    /// Deletes the seed's indices. The test nodes cannot delete data streams, so each stream is left empty and with a replica.
     /// </summary>
     public async Task ClearAsync()
     {
@@ -100,7 +101,7 @@ internal sealed class SeededHistory(Lab lab, PlainClient client, int seed, strin
             ["template"] = definition,
         });
 
-    /// <summary>Adds documents, and changes and deletes earlier ones. A data stream only gets new ones.</summary>
+    /// <summary>Adds, updates and deletes documents. A data stream only gets new documents.</summary>
     private async Task WriteAsync(List<SeededIndex> indices)
     {
         _round++;
@@ -153,7 +154,7 @@ internal sealed class SeededHistory(Lab lab, PlainClient client, int seed, strin
             """);
     }
 
-    /// <summary>The test nodes carry out no policy, so this takes the snapshots that a team's policies would.</summary>
+    /// <summary>Takes the snapshots that a team's own SLM policies would take, because the test nodes do not run policies.</summary>
     private async Task SaveHourlyAsync(List<SeededIndex> indices)
     {
         await client.UntilGreenAsync();
@@ -171,7 +172,7 @@ internal sealed class SeededHistory(Lab lab, PlainClient client, int seed, strin
             });
     }
 
-    /// <summary>No snapshot has these settings and mappings.</summary>
+    /// <summary>Changes settings and mappings after the last snapshot, so that no snapshot contains the changes.</summary>
     private async Task ChangeDefinitionsAsync()
     {
         foreach (var name in (await client.IndicesAsync(Mark)).Keys.Order(StringComparer.Ordinal))

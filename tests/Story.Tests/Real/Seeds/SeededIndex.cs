@@ -2,10 +2,10 @@ using System.Text.Json.Nodes;
 
 namespace Quorum.Stories.Real.Seeds;
 
-/// <summary>How clients reach an index, and what becomes of that name after the first snapshot.</summary>
+/// <summary>The kind of name that clients use for an index, and whether it moves to a new index after the first snapshot.</summary>
 internal enum Naming { Plain, MovedAlias, RolledOver, DataStream }
 
-/// <summary>One of a seed's indices, with all that the seed has decided about it.</summary>
+/// <summary>A test index whose characteristics are generated from a random seed.</summary>
 /// <param name="Name">What clients write to: an index, an alias or a data stream.</param>
 internal sealed record SeededIndex(string Name, Naming Naming, int Shards, int Replicas)
 {
@@ -25,16 +25,16 @@ internal sealed record SeededIndex(string Name, Naming Naming, int Shards, int R
 
     public bool HasRouting { get; init; }
 
-    /// <summary>It is made after all snapshots.</summary>
+    /// <summary>True if the index is created after the last snapshot.</summary>
     public bool IsYoung { get; init; }
 
-    /// <summary>A team's own policy has saved it since the last whole snapshot.</summary>
+    /// <summary>True if a team's own snapshot policy has saved the index since the last full snapshot.</summary>
     public bool IsSavedHourly { get; init; }
 
-    /// <summary>Its replica misses the last writes, and its primary is lost.</summary>
+    /// <summary>True if the replica misses the last writes, and the primary is then lost.</summary>
     public bool GetsOutdated { get; init; }
 
-    /// <summary>The first concrete index. Elasticsearch names that of a data stream.</summary>
+    /// <summary>The name of the first concrete index. For a data stream, Elasticsearch chooses that name instead.</summary>
     public string First => Naming switch
     {
         Naming.MovedAlias => $"{Name}-v1",
@@ -51,8 +51,8 @@ internal sealed record SeededIndex(string Name, Naming Naming, int Shards, int R
         return indices;
     }
 
-    /// <summary>The settings and mappings of a new index, or of a template.</summary>
-    /// <param name="slot">The slot that must have its only shard at first.</param>
+    /// <summary>Returns the settings and mappings for a new index or a template.</summary>
+    /// <param name="slot">The slot that initially holds the index, if the index starts with a single shard copy.</param>
     public JsonObject Definition(string slot)
     {
         var settings = new JsonObject

@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 
 namespace Quorum.Stories.Real.Verdicts;
 
-/// <summary>Seeded choices for the generators. Values are JSON with single quotes, and have | between them.</summary>
+/// <summary>Makes seeded random choices. The candidates are written as JSON with single quotes, separated by |.</summary>
 internal sealed class Dice(int seed)
 {
     private readonly Random _random = new(seed);
@@ -11,16 +11,14 @@ internal sealed class Dice(int seed)
 
     public T Pick<T>(IReadOnlyList<T> choices) => choices[_random.Next(choices.Count)];
 
-    /// <summary>
-    /// Mostly returns a usual value, so that a definition seldom has a second mistake that hides the first.
-    /// </summary>
+    /// <summary>Returns a normal value most of the time, so that a definition rarely has two mistakes where one hides the other.</summary>
     public JsonNode? Value(string usual, string odd)
     {
         var choices = Percent(10) ? odd : usual;
         return JsonNode.Parse(Pick(choices.Split(" | ")).Replace('\'', '"'));
     }
 
-    /// <summary>Returns an object that has each field with its chance in percent.</summary>
+    /// <summary>Returns an object that includes each field with the given probability, in percent.</summary>
     public JsonObject Object(params (string Name, int Chance, Func<JsonNode?> Value)[] fields)
     {
         var chosen = fields.Where(field => Percent(field.Chance)).ToList();

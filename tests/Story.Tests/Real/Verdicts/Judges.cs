@@ -12,15 +12,17 @@ using static Quorum.Testing.PromiseBrokenException;
 
 namespace Quorum.Stories.Real.Verdicts;
 
-/// <summary>Asks Plan and a node about the same files. A verdict is null for "accepted", or else the reason.</summary>
+/// <summary>
+/// Submits the same definitions to Plan and to a node. A verdict is the reason for a rejection, or null if the definition is accepted.
+/// </summary>
 internal sealed class Judges(
     ElasticsearchClient client, ElasticsearchVersion version, CancellationToken cancellation)
 {
-    /// <summary>The name of everything that is put on the node.</summary>
+    /// <summary>The name of every definition that the test creates on the node.</summary>
     public const string Name = "verdicts";
 
     /// <summary>
-    /// A node refuses this only after it has checked all transient settings, also against each other.
+    /// A setting that makes the request fail, but only after the node has validated all transient settings and their combination.
     /// </summary>
     private const string LastStraw = $"cluster.remote.{Name}.proxy_address";
 
@@ -53,7 +55,7 @@ internal sealed class Judges(
         }
     }
 
-    /// <summary>Puts the definitions in order until one is refused, and deletes them again.</summary>
+    /// <summary>Creates the definitions in order until the node rejects one, then deletes those that were created.</summary>
     public async Task<string?> NodeAsync(params (Kind Kind, JsonObject Body)[] definitions)
     {
         var stored = new Stack<Kind>();
@@ -70,7 +72,7 @@ internal sealed class Judges(
         return verdict;
     }
 
-    /// <summary>The request always fails, so no generated setting ever takes effect.</summary>
+    /// <summary>Has the node validate the settings. The request is built to fail, so no generated setting takes effect.</summary>
     public async Task<string?> NodeOnSettingsAsync(JsonObject settings)
     {
         var request = new JsonObject
@@ -83,7 +85,10 @@ internal sealed class Judges(
         return verdict!.Contains(LastStraw, StringComparison.Ordinal) ? null : verdict;
     }
 
-    /// <summary>Whether the setting is one of a module without a list, or the list lacks its form.</summary>
+    /// <summary>
+    /// Returns true if Quorum cannot validate the setting, because it has no list of that module's settings or does not know the value's
+    /// format.
+    /// </summary>
     public bool IsUnlisted(string setting)
     {
         var form = ChangeableSettings.For(new(version.Major, version.Minor, version.Patch)).Find(setting);
@@ -96,7 +101,7 @@ internal sealed class Judges(
         return refusals.FirstOrDefault();
     }
 
-    /// <summary>Applies the changes as Deploy does, and takes their receipts away again.</summary>
+    /// <summary>Applies the changes as Deploy does, then removes the cluster settings in which Quorum records what it applied.</summary>
     public async Task<string?> DeployAsync(ChangeSet changes)
     {
         try

@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 
 namespace Quorum.Stories.Real.Verdicts;
 
-/// <summary>Generates lifecycle and snapshot policies, with the slips that people make.</summary>
+/// <summary>Generates lifecycle and snapshot policies, some with typical mistakes.</summary>
 internal sealed class PolicySamples(Dice dice)
 {
     public JsonObject Lifecycle()
@@ -34,7 +34,7 @@ internal sealed class PolicySamples(Dice dice)
         "'noon-{now/d}' | '<Noon-{now/d}>' | '<a-{now/x}>' | '<a-{now/d>' | '<a-{now{yyyy/MM}}>' | '<a-{now{MMM}}>' "
         + "| 'a b' | '_a' | 'a#b' | '' | 5 | '<a-{today}>' | '<a-{now/d}'");
 
-    // Test nodes take any frequency, unlike Elastic's. So no schedule here is too frequent.
+    // No schedule here is too frequent, because the test nodes do not enforce a minimum interval as Elastic's nodes do.
     private JsonNode? Schedule() => dice.Value(
         "'0 30 1 * * ?' | '0 0 3 ? * SUN' | '0 0 3 ? * mon-fri' | '0 0 1 L * ?' | '0 0 1 ? * 6#3' "
         + "| '0 0/30 * * * ?' | '6h' | '1D'",

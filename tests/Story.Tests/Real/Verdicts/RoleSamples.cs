@@ -2,8 +2,8 @@ using System.Text.Json.Nodes;
 
 namespace Quorum.Stories.Real.Verdicts;
 
-/// <summary>Generates roles and readers, with the slips that people make.</summary>
-/// <param name="builtIn">The node's answer to <c>GET /_security/privilege/_builtin</c>.</param>
+/// <summary>Generates roles and read-only users, some with typical mistakes.</summary>
+/// <param name="builtIn">The node's response to <c>GET /_security/privilege/_builtin</c>.</param>
 internal sealed class RoleSamples(Dice dice, JsonObject builtIn)
 {
     public JsonObject Role() => dice.Object(

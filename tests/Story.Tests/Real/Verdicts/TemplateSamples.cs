@@ -2,10 +2,13 @@ using System.Text.Json.Nodes;
 
 namespace Quorum.Stories.Real.Verdicts;
 
-/// <summary>Generates a component and a template that depend on each other, and pipelines.</summary>
+/// <summary>Generates ingest pipelines, and pairs of a component template and an index template that uses it.</summary>
 internal sealed class TemplateSamples(Dice dice)
 {
-    /// <summary>The template uses the analyzer that the component defines, unless it slips.</summary>
+    /// <summary>
+    /// Generates a component template that defines an analyzer, and an index template that uses the analyzer. Either may contain a
+    /// deliberate mistake.
+    /// </summary>
     public (JsonObject Component, JsonObject Template) Pair(string name)
     {
         var analyzer = dice.Pick(["titles", "headings"]);
@@ -26,7 +29,7 @@ internal sealed class TemplateSamples(Dice dice)
         });
     }
 
-    // Test nodes have no processors, so none here could be accepted by Elastic's nodes only.
+    // The samples contain no valid processor, because the test nodes have no ingest processors and would reject it.
     public JsonObject Pipeline() => dice.Object(
         ("processors", 95, () => dice.Value("[]", "[{'nothing': {}}] | ['set'] | {}")),
         ("description", 50, () => dice.Value("'tidies'", "5 | ['a']")),

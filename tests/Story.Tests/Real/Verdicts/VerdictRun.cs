@@ -7,25 +7,25 @@ using Quorum.Secrets;
 namespace Quorum.Stories.Real.Verdicts;
 
 /// <summary>
-/// Generates definitions, and compares Plan's verdict with a node's. The node must take what Plan accepts, in the form
-/// that Deploy sends. It must refuse what Plan refuses, in the form that the file has.
+/// Generates definitions, and checks that Plan and a real node agree on them. If Plan accepts a definition, the node must accept what
+/// Deploy would send. If Plan rejects a definition, the node must reject the file's content.
 /// </summary>
 internal sealed class VerdictRun(ElasticsearchClient client, string repository, int seed)
 {
     private const string Name = Judges.Name;
 
-    /// <summary>A pair of templates takes ten requests, and the other kinds take two.</summary>
+    /// <summary>Templates are tested less often, because a pair of templates takes ten requests and other definitions take two.</summary>
     private const int RoundsPerPair = 5;
 
-    /// <summary>Quorum refuses these settings on purpose, whatever a node says.</summary>
-    private static readonly string[] OnPurpose = ["is managed by the roll", "is for emergencies", "is a secret"];
+    /// <summary>The messages for settings that Quorum deliberately rejects, even if a node accepts them.</summary>
+    private static readonly string[] OnPurpose = ["is managed by Quorum during rolls", "is for emergencies", "is a secret"];
 
     private readonly Dice _dice = new(seed);
     private readonly Dictionary<string, (int Generated, int Refused)> _counts = [];
 
     public List<string> Differences { get; } = [];
 
-    /// <summary>Settings that Plan passes because no list describes them, and that the node refuses.</summary>
+    /// <summary>Settings that the node rejects, but that Plan accepts because Quorum has no description of them.</summary>
     public List<string> LeftToDeploy { get; } = [];
 
     public string Summary =>
@@ -64,7 +64,7 @@ internal sealed class VerdictRun(ElasticsearchClient client, string repository, 
 
     private async Task CompareAsync(Judges judges, Kind kind, JsonObject body)
     {
-        // Test nodes ask for no licence for a searchable snapshot. Elastic's do, after they have checked all else.
+        // The test nodes require no licence for searchable snapshots. Elastic's nodes require one, but check it last.
         var content = new ClusterContent { IsBasic = kind != Kind.Ilm, Repositories = { repository } };
         var (plan, changes) = await judges.PlanAsync(content, FileOf(kind, body));
         var node = await judges.NodeAsync((kind, changes?.Changes[0].Wanted!.Body.AsObject() ?? body));
@@ -96,7 +96,8 @@ internal sealed class VerdictRun(ElasticsearchClient client, string repository, 
     }
 
     /// <summary>
-    /// The node has an earlier pair, if it takes one. Deploy must then get from there to the new pair.
+    /// Compares the verdicts on a pair of templates. Another pair is stored first if the node accepts it, so that Deploy has to update
+    /// existing templates.
     /// </summary>
     private async Task CompareTemplatesAsync(Judges judges, TemplateSamples samples)
     {

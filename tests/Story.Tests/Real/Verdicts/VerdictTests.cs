@@ -3,7 +3,7 @@ using static Quorum.Testing.PromiseBrokenException;
 
 namespace Quorum.Stories.Real.Verdicts;
 
-/// <summary>Plan's verdict on generated files of <c>cluster/</c>, against that of one real node.</summary>
+/// <summary>Checks that Plan and a real node accept and reject the same generated files in <c>cluster/</c>.</summary>
 internal static class VerdictTests
 {
     private const int Seed = 1, Rounds = 40;
@@ -16,7 +16,7 @@ internal static class VerdictTests
         using var http = await lab.HttpAsync();
         var run = new VerdictRun(new ElasticsearchClient(http, [http.BaseAddress!]), "quorum", Seed);
 
-        // Some generated definitions are deprecated, as people's are.
+        // Some generated definitions use deprecated features, as real definitions do.
         await DeprecationWatch.IgnoringAsync(async () =>
         {
             await run.RunAsync(Rounds, lab.Cancellation);

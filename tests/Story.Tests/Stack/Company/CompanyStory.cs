@@ -9,7 +9,7 @@ using Quorum.Stories.Histories;
 
 namespace Quorum.Stories.Stack.Company;
 
-/// <summary>A story in an account that others have a say in. It begins with a cluster that has a deploy role.</summary>
+/// <summary>A scenario in an AWS account that other teams also manage. It begins with a cluster that has a deploy role.</summary>
 public abstract class CompanyStory : Story
 {
     internal static readonly CompanyRules Rules = new(
@@ -42,14 +42,14 @@ public abstract class CompanyStory : Story
         answer.EnsureSuccessStatusCode();
     }
 
-    /// <summary>Changes a resource past the stack.</summary>
+    /// <summary>Changes a resource directly in the account, bypassing the stack.</summary>
     internal void AsSomebodyElse(GraphResource resource, Action<JsonObject> change) => Lab.World.Do(() =>
     {
         change(resource.Inputs);
         Lab.World.Get<Provider>().Put(resource);
     });
 
-    /// <summary>Runs a command that must succeed as the deploy role, and returns what it printed.</summary>
+    /// <summary>Runs a command as the deploy role, requires it to succeed, and returns its output.</summary>
     internal async Task<string> InTheWorkflowAsync(string command)
     {
         var role = Lab.Settings.Infra.RoleName("deploy");

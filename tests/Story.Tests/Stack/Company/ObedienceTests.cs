@@ -8,7 +8,10 @@ using Quorum.Stories.Histories;
 
 namespace Quorum.Stories.Stack.Company;
 
-/// <summary>All that Quorum makes obeys the account. The account judges each resource and call, so no test lists them.</summary>
+/// <summary>
+/// Everything that Quorum creates must comply with the company's account rules. The simulated account checks every resource and API call,
+/// so the tests do not need to list them.
+/// </summary>
 public sealed class ObedienceTests : CompanyStory
 {
     [Fact]
@@ -32,10 +35,10 @@ public sealed class ObedienceTests : CompanyStory
         await InTheWorkflowAsync("Drill --drill-kind instance");
         await InTheWorkflowAsync("Verify");
 
-        // Only an administrator deletes roles, and the rules hold for that person too.
+        // Only an administrator can delete roles. The company's rules also apply to administrators.
         await Lab.MustAsync($"Destroy --confirm {Lab.ClusterName}");
 
-        // A command may go on after a denial, so the account's own log has the last word.
+        // A command may continue after a denied call, so the test also checks the account's log.
         Assert.DoesNotContain(File.ReadLines(Path.Combine(Lab.Settings.LocalFolder, "log.txt")), line => line.Contains("AccessDenied"));
     }
 
@@ -57,7 +60,7 @@ public sealed class ObedienceTests : CompanyStory
         Assert.Contains($"{CompanyRules.Denial}: it lacks {lack}", run.Output);
     }
 
-    /// <summary>A new option has an edit by its declaration, so its resources are judged without a line here.</summary>
+    /// <summary>Test values are derived from the options' declarations, so a new option's resources are checked automatically.</summary>
     [Fact]
     [FromNothing]
     [Trait(Tier.Name, Tier.Ci)]
@@ -107,7 +110,7 @@ public sealed class ObedienceTests : CompanyStory
     [FromNothing]
     [InlineData("iamPath", "/teams/other/", "IAM cannot change the path")]
     [InlineData("iamPath", "/", "IAM cannot change the path")]
-    [InlineData("kmsKey", "aws", "stay encrypted with")]
+    [InlineData("kmsKey", "aws", "remain encrypted with")]
     [InlineData("kmsKey", "own", "es-a1")]
     public async Task PathOrKey_OfAClusterThatExists_CannotChange(string option, string value, string reason)
     {

@@ -4,7 +4,7 @@ using Quorum.LocalCloud.Apply;
 
 namespace Quorum.Stories.Stack.Company;
 
-/// <summary>What others add survives a deployment, and stops no workflow.</summary>
+/// <summary>Tags and resources that other teams add must survive a deployment, and must not make a workflow fail.</summary>
 public sealed class OthersTests : CompanyStory
 {
     private const string RobotsKey = "Backup Plan, \"daily\"", TheirVpc = "vpc-0fedcba9876543210";
@@ -27,7 +27,7 @@ public sealed class OthersTests : CompanyStory
         Assert.Contains("nothing to change", await InTheWorkflowAsync("ProvisionInfra --dry-run"));
         Assert.Contains("would change nothing", await InTheWorkflowAsync("Plan"));
 
-        // These two update every resource that has tags.
+        // Adding and then removing a tag updates every tagged resource.
         foreach (var tags in (string[])["""{"Owner":"search"}""", "{}"])
         {
             Set("tags", tags);
@@ -55,7 +55,7 @@ public sealed class OthersTests : CompanyStory
     [Fact]
     public async Task Destroy_OfAClusterThatOthersUse_NamesTheirThingsBeforeItAsks()
     {
-        Assert.DoesNotContain("did not make", (await Lab.MustAsync("Destroy --dry-run")).Output);
+        Assert.DoesNotContain("did not create", (await Lab.MustAsync("Destroy --dry-run")).Output);
         AssociateTheirVpc();
         var authority = InTheAccount("dns-authority");
         var record = authority with { Urn = $"{authority.Urn}-2", Name = "theirs", Inputs = authority.Inputs.DeepClone().AsObject() };
@@ -68,12 +68,15 @@ public sealed class OthersTests : CompanyStory
         {
             var lines = (await Lab.RunAsync(command)).Output.Split('\n').Where(line => line.StartsWith("  the "));
             Assert.Equal(
-                ["the ECS service agent", $"the zone's association with {TheirVpc}", "the DNS name search.quorum-test.internal"],
+                ["the ECS service agent", $"the hosted zone's association with {TheirVpc}", "the DNS name search.quorum-test.internal"],
                 lines.Select(line => line.Trim()));
         }
     }
 
-    /// <summary>The engine ignores a zone's VPCs and an unpinned image, and must not when the old ones no longer fit.</summary>
+    /// <summary>
+    /// Pulumi normally ignores changes to a hosted zone's VPCs and to an unpinned AMI. It must apply them when the cluster's VPC or the
+    /// processor architecture changes.
+    /// </summary>
     [Theory]
     [FromNothing]
     [InlineData("dns-zone", "--vpc-cidr 10.43.0.0/16 --allow vpc")]
