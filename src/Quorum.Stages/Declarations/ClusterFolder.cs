@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Text;
 using Quorum.Declarations.Checks;
 using Quorum.Foundation;
@@ -96,12 +97,11 @@ internal static class ClusterFolder
         var path = listed.Path;
         try
         {
-            using var reader = new BinaryReader(File.OpenRead(Path.Combine(folder, path)));
+            using var file = File.OpenRead(Path.Combine(folder, path));
 
             // An oversized file is still read in part, to report what else is wrong with it.
             var most = listed.Kind.MaxBytes;
-            var length = reader.BaseStream is { CanSeek: true, Length: > 0 and var known } ? known : long.MaxValue;
-            var bytes = reader.ReadBytes((int)Math.Min(length, 4 * most));
+            var bytes = ReadAtMost(file, 4 * most);
             if (bytes.Length > most) RefuseIfLegacyTemplate(listed, bytes, findings);
             return TextFile.Read(path, bytes, findings, most);
         }
@@ -110,6 +110,15 @@ internal static class ClusterFolder
             FolderListing.RefuseUnreadable(path, error, findings);
             return null;
         }
+    }
+
+    /// <summary>Does not rely on the file's length, because a device or a pipe reports none.</summary>
+    private static byte[] ReadAtMost(Stream file, int limit)
+    {
+        using var buffer = MemoryPool<byte>.Shared.Rent(limit);
+        var space = buffer.Memory.Span[..limit];
+        var count = file.ReadAtLeast(space, limit, throwOnEndOfStream: false);
+        return space[..count].ToArray();
     }
 
     private static void RefuseIfLegacyTemplate(ListedFile listed, byte[] bytes, Findings findings)

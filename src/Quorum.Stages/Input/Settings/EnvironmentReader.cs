@@ -56,7 +56,7 @@ internal sealed class EnvironmentReader(BuildShape build, InputSources sources, 
         select new GivenValue(parameter, [text], new($"environment variable {name}")).Normalized(build);
 
     private IEnumerable<string> NamesOf(BuildParameter parameter, string prefix) =>
-        _names[prefix + Letters(parameter.Name)];
+        _names.Count == 0 ? [] : _names[prefix + Letters(parameter.Name)];
 
     /// <summary>
     /// Returns whether a variable is meant for another program, such as <c>TARGET=x86_64</c> for a compiler. A typo such as

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
@@ -71,10 +72,15 @@ internal sealed record AppliedGraph(string Json, string? Identity)
 
     private static Content ContentOf(string file)
     {
-        var bytes = File.ReadAllBytes(file);
+        // The file is large and is read often, so a new array is allocated only when its content has changed.
+        using var stream = File.OpenRead(file);
+        var length = checked((int)stream.Length);
+        using var buffer = MemoryPool<byte>.Shared.Rent(length);
+        var bytes = buffer.Memory.Span[..length];
+        stream.ReadExactly(bytes);
         if (_last is { } last && last.Is(bytes)) return last;
 
-        return _last = new(bytes);
+        return _last = new(bytes.ToArray());
     }
 
     private sealed class Content(byte[] bytes)
@@ -92,6 +98,6 @@ internal sealed record AppliedGraph(string Json, string? Identity)
         // A stack whose first update has failed has no outputs.
         private static string? NameIn(JsonNode? graph) => (string?)(graph?["outputs"]?["clusterName"] ?? graph?["config"]?["clusterName"]);
 
-        public bool Is(byte[] other) => bytes.AsSpan().SequenceEqual(other);
+        public bool Is(ReadOnlySpan<byte> other) => bytes.AsSpan().SequenceEqual(other);
     }
 }
