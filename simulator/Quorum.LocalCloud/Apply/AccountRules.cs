@@ -8,7 +8,7 @@ using Quorum.Models.Ecs;
 
 namespace Quorum.LocalCloud.Apply;
 
-/// <summary>Says what AWS refuses about a resource, given the others in the account.</summary>
+/// <summary>Lists the reasons why AWS would reject a change to a resource, given the other resources in the account.</summary>
 internal sealed partial class AccountRules(World world, Graph graph)
 {
     private readonly Inventory _inventory = world.Get<Inventory>();
@@ -46,7 +46,7 @@ internal sealed partial class AccountRules(World world, Graph graph)
             yield return $"ClusterContainsContainerInstancesException: {cluster.Name} cannot be deleted while instances are registered";
     }
 
-    /// <summary>Says which name of the resource another stack has taken. AWS has each of these once in an account.</summary>
+    /// <summary>Returns an error if the resource's name must be unique in the account and another stack already uses it.</summary>
     public IEnumerable<string> AgainstSharing(GraphResource resource)
     {
         if (!ResourceTypes.NamedOnce.TryGetValue(resource.Type, out var input) || resource.Text(input) is not { } name) yield break;
@@ -54,7 +54,7 @@ internal sealed partial class AccountRules(World world, Graph graph)
             yield return $"AlreadyExists: {name} already exists";
     }
 
-    /// <summary>Fargate may have chosen any of a service's subnets, so its task counts in each.</summary>
+    /// <summary>Returns a Fargate service that may have a task in the subnet. Fargate can choose any subnet of a service.</summary>
     private EcsService? ServiceIn(GraphResource subnet)
     {
         if (!subnet.Tags().TryGetValue(GraphResource.ClusterTag, out var cluster)) return null;
@@ -69,10 +69,10 @@ internal sealed partial class AccountRules(World world, Graph graph)
 
     private bool IsInTheGraph(InventoryInstance instance) => graph.OfType(ResourceTypes.Group).Any(group => KeyOf(group) == instance.Group);
 
-    // Slots name folders of this machine, and both names go into the configuration of the bastion's curl.
+    // Slot names are used as local folder names. Slot and zone names are also written into the bastion's curl configuration.
     private static IEnumerable<string> OfHostName(string name) => name.Length == 0 || HostName.IsMatch(name)
         ? []
-        : [$"'{name}' is no host name, which the name of a slot or private zone must be"];
+        : [$"'{name}' is not a valid host name, so it cannot be the name of a slot or private zone"];
 
     private IEnumerable<string> OfGroup(GraphResource group)
     {
@@ -80,21 +80,22 @@ internal sealed partial class AccountRules(World world, Graph graph)
 
         var zones = graph.SubnetsOf(group).Select(subnet => subnet?.Text("availabilityZone")).ToList();
         if (zones.Count == 0 || zones.Contains(null))
-            yield return $"{Who(group)}: its subnet is not in the graph or names no availabilityZone";
+            yield return $"{Who(group)}: its subnet is not in the graph or has no availabilityZone";
         foreach (var zone in zones.OfType<string>().Where(zone => !zone.StartsWith(graph.Region!, StringComparison.Ordinal)))
             yield return $"{Who(group)}: zone {zone} is not in region {graph.Region}";
 
         var groups = graph.Around(group).OfType(ResourceTypes.Group).Append(group).DistinctBy(each => each.Urn).ToList();
         if (!_inventory.HasAddressesFor(groups.Where(each => each.Slot.Length > 0).Select(KeyOf)))
-            yield return "no addresses are left, because removed slots keep theirs; use the names of earlier groups, or another profile";
+            yield return "no IP addresses are left, because removed slots keep their addresses; "
+                + "reuse the names of earlier node groups, or use another profile";
         if (groups.Count(each => each.GroupName == group.GroupName) is > 1 and var count)
-            yield return $"slot {group.GroupName}: {count} auto scaling groups have it";
+            yield return $"slot {group.GroupName}: {count} Auto Scaling groups use this slot name";
     }
 
     private static IEnumerable<string> OfInstanceType(GraphResource group, GraphResource? template)
     {
         if (template?.Text("instanceType") is not { } type)
-            yield return $"{Who(group)}: its launch template is not in the graph or names no instanceType";
+            yield return $"{Who(group)}: its launch template is not in the graph or has no instanceType";
         else if (group.Slot.Length > 0 && InstanceCapacity.Of(type) is null)
             yield return $"{Who(group)}: instance type {type} is not in the embedded AWS's table";
     }
@@ -120,7 +121,7 @@ internal sealed partial class AccountRules(World world, Graph graph)
             yield return $"InvalidParameterValue: {volume.Name}: New size cannot be smaller than existing size ({size} GiB)";
     }
 
-    /// <summary>As CreateTargetGroup refuses it.</summary>
+    /// <summary>Returns the errors that CreateTargetGroup reports for invalid health check settings.</summary>
     private static IEnumerable<string> WrongHealthCheck(GraphResource targets)
     {
         const int usualSeconds = 30, usualTimeout = 10;

@@ -9,7 +9,7 @@ using Quorum.Models.Ecs;
 
 namespace Quorum.LocalCloud.Apply;
 
-/// <summary>The calls below <c>/_quorum/</c> that read and change the infrastructure.</summary>
+/// <summary>The endpoints under <c>/_quorum/</c> that read and change the infrastructure.</summary>
 internal static class ApplyArea
 {
     public static void Map(WebApplication app, World world)
@@ -86,7 +86,7 @@ internal static class ApplyArea
     private static async Task<object> ChangeAsync(World world, HttpContext context, Action<GraphResource> change)
     {
         var graph = await ReadAsync(world, context);
-        if (graph.Resources is not [var resource]) throw new FormatException("the call takes a graph of one resource");
+        if (graph.Resources is not [var resource]) throw new FormatException("the graph must contain exactly one resource");
 
         var isGone = world.Do(() =>
         {
@@ -98,7 +98,8 @@ internal static class ApplyArea
             return world.Get<ResourceStore>().Find(resource.Urn) is null;
         });
 
-        // A refresh finds a create that a crash has lost. A lost deletion would leave something in the way of a later create.
+        // Save deletions before responding. If a crash loses a deletion, the leftover resource blocks a later create. A lost create is
+        // harmless, because a refresh detects it.
         if (isGone && !ResourceTypes.Overwritten.Contains(resource.Type)) await world.State.SavedAsync();
         return new { };
     }
@@ -111,7 +112,8 @@ internal static class ApplyArea
         if (world.Region is not { } home || asked == home) return graph;
 
         throw new FormatException(
-            $"this embedded AWS plays region {home}, the graph is for {asked}; end it with forget=true to begin anew");
+            $"this embedded AWS simulates region {home}, but the graph is for {asked}; "
+                + "to delete its state and start over, shut down the embedded AWS with forget=true");
     }
 
     private static void SettleRegion(World world, Graph graph)
@@ -121,7 +123,10 @@ internal static class ApplyArea
     }
 }
 
-/// <summary>Its addresses are those of the first site: only a local profile asks for them, and that has its account alone.</summary>
+/// <summary>
+/// The result of applying a resource graph. It lists only the first stack's addresses, because only a local profile requests them, and a
+/// local profile does not share its account.
+/// </summary>
 internal sealed class ApplyReport
 {
     public List<string> Applied { get; } = [];

@@ -5,7 +5,7 @@ using Quorum.LocalCloud.Protocol;
 
 namespace Quorum.LocalCloud.Apply;
 
-/// <summary>The calls about a load balancer's subnets, and about the VPC endpoints that keep it in them.</summary>
+/// <summary>Handles the API calls for a load balancer's subnets, and for the VPC endpoints that prevent removing a subnet.</summary>
 internal sealed class BalancerCalls(World world)
 {
     private Graph Graph => world.Get<ResourceStore>().Graph;

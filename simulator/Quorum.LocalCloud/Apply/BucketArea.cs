@@ -4,7 +4,10 @@ using Quorum.LocalCloud.Protocol;
 
 namespace Quorum.LocalCloud.Apply;
 
-/// <summary>The calls of S3 that empty and close a bucket. Each file in the bucket's folder is an object with one version.</summary>
+/// <summary>
+/// Handles the S3 calls that empty a bucket and block public access to it. Each file in the bucket's folder represents an object with one
+/// version.
+/// </summary>
 internal static class BucketArea
 {
     private const int PageSize = 1000, NotFound = 404;
@@ -12,7 +15,7 @@ internal static class BucketArea
 
     public static void Map(World world, AwsOperations operations)
     {
-        // No role of a cluster may make these calls.
+        // None of a cluster's IAM roles is allowed to call these operations.
         operations.AddService(RestCall.S3, "s3", _ => null);
         operations.Add(RestCall.S3, "ListObjectVersions", call =>
         {
@@ -22,7 +25,7 @@ internal static class BucketArea
         });
         operations.Add(RestCall.S3, "DeleteObjects", Delete);
 
-        // Nothing here answers a call without a signature, so each bucket is closed already.
+        // The embedded AWS rejects unsigned requests, so public access to every bucket is already blocked.
         operations.Add(RestCall.S3, "PutPublicAccessBlock", call => new XElement("Bucket", BucketOf(call)));
     }
 
@@ -40,7 +43,7 @@ internal static class BucketArea
         var objects = XElement.Parse(call.Required(RestCall.Content)).Elements(s3 + "Object").ToList();
         if (objects.Count is 0 or > PageSize) throw new AwsException("MalformedXML", $"The call takes 1 to {PageSize} objects");
 
-        // Without a version, S3 only hides an object.
+        // If the request specifies no version, S3 only adds a delete marker and keeps the object.
         var named = objects.Where(each => each.Element(s3 + "VersionId")?.Value == OnlyVersion);
         var keys = KeysOf(call.World, bucket).Intersect(named.Select(each => each.Element(s3 + "Key")!.Value)).ToList();
         foreach (var key in keys) File.Delete(Path.Combine(FolderOf(call.World, bucket), key));

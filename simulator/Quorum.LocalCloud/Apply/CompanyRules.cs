@@ -5,15 +5,15 @@ using Quorum.LocalCloud.Ssm;
 namespace Quorum.LocalCloud.Apply;
 
 /// <summary>
-/// What a company's service control policy demands of everybody, the administrator included. A type or a call that
-/// is not named here as an exception must obey.
+/// The requirements that a company's service control policy imposes on all callers, including the administrator. They apply to every
+/// resource type and API call that is not listed here as an exception.
 /// </summary>
 /// <param name="Key">The ARN of the key that all data must be encrypted with, or null.</param>
 internal sealed record CompanyRules(Dictionary<string, string> Tags, string IamPath, string Boundary, string? Key = null)
 {
     public const string Denial = "with an explicit deny in a service control policy";
 
-    /// <summary>The provider has no tags for these.</summary>
+    /// <summary>The resource types for which Pulumi's AWS provider does not support tags.</summary>
     private static readonly string[] WithoutTags =
     [
         "Alias", "BucketLifecycleConfiguration", "BucketPolicy", "BucketPublicAccessBlock", "BucketServerSideEncryptionConfiguration",
@@ -27,7 +27,7 @@ internal sealed record CompanyRules(Dictionary<string, string> Tags, string IamP
 
     private static readonly string[] CallsWithoutTags = ["CreateLogStream", "StartImageScan", "StartSession"];
 
-    /// <summary>Returns what the resource lacks.</summary>
+    /// <summary>Returns the required tags and settings that the resource is missing.</summary>
     public IEnumerable<string> Against(GraphResource resource)
     {
         if (!resource.Custom) return [];
@@ -47,7 +47,7 @@ internal sealed record CompanyRules(Dictionary<string, string> Tags, string IamP
         return WithoutTags.Contains(kind) ? ofItsKind : OfTags(inputs).Concat(ofItsKind);
     }
 
-    /// <summary>Returns what the call lacks.</summary>
+    /// <summary>Returns the required tags and settings that the API call is missing.</summary>
     public IEnumerable<string> Against(AwsRequest call)
     {
         var ofItsKind = call.Operation switch

@@ -7,7 +7,8 @@ using System.Text.Json.Serialization;
 namespace Quorum.LocalCloud.Apply;
 
 /// <summary>The resource graph that the infrastructure program exports.</summary>
-/// <param name="DeletesVolumes">Whether volumes that leave the graph go with their data. Else they stay, as protected ones do.</param>
+/// <param name="DeletesVolumes">Whether a volume that is removed from the graph is deleted with its data. If false, the volume is kept,
+/// like a protected volume.</param>
 public sealed record Graph(JsonObject Config, IReadOnlyList<GraphResource> Resources, bool DeletesVolumes = false)
 {
     internal static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
@@ -16,7 +17,7 @@ public sealed record Graph(JsonObject Config, IReadOnlyList<GraphResource> Resou
         RespectRequiredConstructorParameters = true,
     };
 
-    /// <exception cref="JsonException">The document is no graph.</exception>
+    /// <exception cref="JsonException">The document is not a resource graph.</exception>
     public static async Task<Graph> ReadAsync(Stream json) =>
         await JsonSerializer.DeserializeAsync<Graph>(json, Json) ?? throw new JsonException("the graph is null");
 
@@ -24,7 +25,10 @@ public sealed record Graph(JsonObject Config, IReadOnlyList<GraphResource> Resou
 
     public GraphResource? ById(string type, JsonNode? id) => id is null ? null : OfType(type).FirstOrDefault(r => r.Id == $"{id}");
 
-    /// <summary>The stack that has this resource. An id is unique only there, because it follows from the name in the program.</summary>
+    /// <summary>
+    /// Returns the graph of the stack that contains this resource. Resource IDs are unique only within a stack, because they are derived
+    /// from the names in the Pulumi program.
+    /// </summary>
     internal Graph Around(GraphResource resource)
     {
         var stack = resource.Stack;
@@ -44,42 +48,48 @@ public sealed record Graph(JsonObject Config, IReadOnlyList<GraphResource> Resou
     public string? Region => Config.FirstOrDefault(p => p.Key.EndsWith("region", StringComparison.Ordinal)).Value?.ToString();
 }
 
-/// <param name="Custom">False for a component, which groups and is nothing itself.</param>
+/// <param name="Custom">False for a Pulumi component, which only groups other resources and does not exist in AWS.</param>
 public sealed record GraphResource(string Type, string Name, string Urn, JsonObject Inputs, bool Custom, string? Id = null)
 {
     public const string SlotTag = "quorum:slot", ClusterTag = "quorum:cluster";
 
     internal const string ShareInput = "onDemandPercentageAboveBaseCapacity", TargetGroupsInput = "targetGroupArns";
 
-    /// <summary>The account keeps this and <see cref="Protect"/> only so that a lost stack can be read back from it.</summary>
+    /// <summary>
+    /// The resource's dependencies. The simulated account stores them and <see cref="Protect"/> only so that a lost stack can be rebuilt
+    /// from the account.
+    /// </summary>
     public IReadOnlyList<string> Dependencies { get; init; } = [];
 
     public bool Protect { get; init; }
 
-    /// <summary>What AWS calls it.</summary>
+    /// <summary>The resource's name in AWS.</summary>
     [JsonIgnore]
     public string AwsName => Text("name") ?? Name;
 
-    /// <summary>The slot that it belongs to; empty when it is no slot's.</summary>
+    /// <summary>The slot that the resource belongs to, or an empty string if there is none.</summary>
     [JsonIgnore]
     public string Slot => Tags().GetValueOrDefault(SlotTag, "");
 
-    /// <summary>The start of its URN, which names the stack.</summary>
+    /// <summary>The first part of the URN, which identifies the stack.</summary>
     internal string Stack { get; } = Urn.Split("::") is [var stack, _, ..] ? stack : "";
 
     internal string NameTag => Tags().GetValueOrDefault("Name", Name);
 
-    /// <summary>What its site calls an Auto Scaling group.</summary>
+    /// <summary>The name that identifies an Auto Scaling group within its stack: the slot name, or else the Name tag.</summary>
     internal string GroupName => Slot.Length > 0 ? Slot : NameTag;
 
     /// <summary>The launch template of an Auto Scaling group.</summary>
     internal JsonNode? TemplateId =>
         Inputs["launchTemplate"]?["id"] ?? MixedTemplate?["launchTemplateSpecification"]?["launchTemplateId"];
 
-    /// <summary>The instance types that an Auto Scaling group tries in turn; null when it takes its template's.</summary>
+    /// <summary>The instance types that an Auto Scaling group tries in order, or null if it uses the launch template's type.</summary>
     internal string[]? Types => (MixedTemplate?["overrides"] as JsonArray)?.Select(each => $"{each!["instanceType"]}").ToArray();
 
-    /// <summary>The On-Demand percentage of a mixed policy. The provider sends 0 when a distribution leaves it out.</summary>
+    /// <summary>
+    /// The On-Demand percentage of a mixed instances policy. Pulumi's AWS provider sends 0 if the instances distribution omits the
+    /// percentage.
+    /// </summary>
     internal int? OnDemandShare => Inputs["mixedInstancesPolicy"] switch
     {
         null => null,
@@ -101,7 +111,7 @@ public sealed record GraphResource(string Type, string Name, string Urn, JsonObj
 
     public int? Number(string input) => (int?)(double?)Inputs[input];
 
-    /// <summary>Tags as a map or as the list that auto scaling groups have.</summary>
+    /// <summary>Returns the resource's tags. The input can be a map or, for Auto Scaling groups, a list.</summary>
     public SortedDictionary<string, string> Tags()
     {
         var tags = new SortedDictionary<string, string>(StringComparer.Ordinal);
@@ -110,7 +120,7 @@ public sealed record GraphResource(string Type, string Name, string Urn, JsonObj
         return tags;
     }
 
-    /// <param name="without">An input that is left out.</param>
+    /// <param name="without">The name of an input to exclude from the hash.</param>
     public string InputHash(string? without = null)
     {
         var inputs = Inputs.Where(input => input.Key != without).OrderBy(input => input.Key, StringComparer.Ordinal);

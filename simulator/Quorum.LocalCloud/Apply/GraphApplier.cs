@@ -4,20 +4,22 @@ using Quorum.LocalCloud.Resources;
 
 namespace Quorum.LocalCloud.Apply;
 
-/// <summary>Gives the account a whole graph at once, without a stack. It runs under the world's lock.</summary>
+/// <summary>
+/// Applies a complete resource graph to the account in one step, without a Pulumi stack. The caller must hold the simulator's lock.
+/// </summary>
 internal sealed class GraphApplier(World world, Graph graph)
 {
     private readonly ResourceStore _store = world.Get<ResourceStore>();
     private readonly Provider _provider = world.Get<Provider>();
 
-    /// <summary>Groups come last, because their instances need the rest.</summary>
+    /// <summary>The desired resources. Auto Scaling groups come last, because their instances depend on the other resources.</summary>
     private readonly List<GraphResource> _wanted =
         [.. graph.Resources.Where(each => each.Custom || each.Id is not null).OrderBy(each => each.Type == ResourceTypes.Group)];
 
     private List<GraphResource> Leaving =>
         [.. _store.Graph.Resources.ExceptBy(_wanted.Select(each => each.Urn), each => each.Urn).Reverse()];
 
-    /// <exception cref="FormatException">The graph asks for something that cannot be.</exception>
+    /// <exception cref="FormatException">The graph requires a change that the account rejects.</exception>
     public void Check()
     {
         var rules = new AccountRules(world, graph);
@@ -25,7 +27,7 @@ internal sealed class GraphApplier(World world, Graph graph)
         if (problems.Count > 0) throw new FormatException(string.Join("; ", problems));
     }
 
-    /// <summary>Applies the graph. A volume that it lacks keeps its data, unless the graph asks for the deletion.</summary>
+    /// <summary>Applies the graph. A volume that is no longer in the graph keeps its data, unless the graph requests deletion.</summary>
     public ApplyReport Apply()
     {
         var report = new ApplyReport();
@@ -42,7 +44,8 @@ internal sealed class GraphApplier(World world, Graph graph)
             (isKnown ? report.Unchanged : report.Applied).Add($"{resource.Type} {resource.Name}");
         }
 
-        // All are stored first. Otherwise a topic would lose its subscribers for a moment, and they would have to confirm again.
+        // Store all resources before any takes effect. Otherwise an SNS topic would briefly lose its subscribers, who would then have to
+        // confirm their subscriptions again.
         _wanted.ForEach(_store.Put);
         _wanted.ForEach(_provider.Effects.Put);
 

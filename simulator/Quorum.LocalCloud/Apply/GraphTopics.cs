@@ -3,7 +3,7 @@ using Quorum.LocalCloud.Sns;
 
 namespace Quorum.LocalCloud.Apply;
 
-/// <summary>Reads the SNS topics of a graph, also those that a team has added.</summary>
+/// <summary>Reads the SNS topics from a resource graph, including topics that a team has added.</summary>
 internal static class GraphTopics
 {
     public const string TopicType = "aws:sns/topic:Topic";
@@ -24,7 +24,7 @@ internal static class GraphTopics
         return new(arn, (attached ?? topic).Text("policy"), key is null ? null : KeyPolicy(graph.Around(topic), key));
     }
 
-    /// <returns>A policy that allows nothing for a key outside the graph, such as the one that AWS manages.</returns>
+    /// <returns>The key policy. For a key that is not in the graph, such as an AWS managed key, the policy allows nothing.</returns>
     private static string KeyPolicy(Graph graph, string key)
     {
         var alias = graph.OfType("aws:kms/alias:Alias").FirstOrDefault(each => each.AwsName == key.Split(':')[^1]);

@@ -7,7 +7,10 @@ using Quorum.LocalCloud.Resources;
 
 namespace Quorum.LocalCloud.Apply;
 
-/// <summary>Describes the Auto Scaling groups, and changes the On-Demand share of one. A stack's refresh sees that change.</summary>
+/// <summary>
+/// Handles the calls that describe Auto Scaling groups and change a group's On-Demand percentage. A stack refresh detects the changed
+/// percentage.
+/// </summary>
 internal sealed class GroupArea(World world)
 {
     private const string Invalid = "ValidationError", Share = "OnDemandPercentageAboveBaseCapacity";
@@ -74,7 +77,7 @@ internal sealed class GroupArea(World world)
         policy["instancesDistribution"]![GraphResource.ShareInput] = (double)share;
         world.Get<Provider>().Put(group with { Inputs = inputs });
 
-        // The answer of AWS has no result element.
+        // AWS's response to this call has no result element.
         return new XElement("UpdateAutoScalingGroupResponse");
     }
 

@@ -6,10 +6,12 @@ using Quorum.LocalCloud.Resources;
 
 namespace Quorum.LocalCloud.Apply;
 
-/// <summary>Lists the resources whose id AWS chooses. An answer has only what tells one resource from another.</summary>
+/// <summary>
+/// Handles the calls that list resources with AWS-assigned IDs. Responses contain only the fields that identify a resource.
+/// </summary>
 internal sealed class LookupArea(ResourceStore store)
 {
-    /// <summary>No program has this input. A rehearsal sets it on a key to schedule its deletion.</summary>
+    /// <summary>An input that a rehearsal sets on a KMS key to schedule the key's deletion. Pulumi programs never set it.</summary>
     public const string KeyState = "keyState";
 
     private const string Kms = "TrentService";
@@ -45,7 +47,7 @@ internal sealed class LookupArea(ResourceStore store)
         new ZoneCalls(world).Map(operations);
     }
 
-    /// <summary>Returns the id by which the provider imports the resource, or null when that follows from its name.</summary>
+    /// <summary>Returns the ID that Pulumi needs to import the resource, or null if the ID can be derived from the name.</summary>
     public static string? IdOf(GraphResource resource, Inventory inventory) => resource.Type switch
     {
         ResourceTypes.Volume =>

@@ -2,7 +2,7 @@ using Quorum.LocalCloud.Protocol;
 
 namespace Quorum.LocalCloud.Apply;
 
-/// <summary>The network interfaces of instances, NAT gateways and network load balancers, and an application's own.</summary>
+/// <summary>Lists the network interfaces of instances, NAT gateways, network load balancers and applications.</summary>
 internal static class NetworkInterfaces
 {
     public const string Type = "aws:ec2/networkInterface:NetworkInterface";
@@ -43,14 +43,15 @@ internal static class NetworkInterfaces
         var ofGateways = GatewaysOfEveryVpc(graph).Select(gateway =>
             new Entry($"eni-{gateway.Name}", gateway.Text("subnetId"), [], $"Interface for NAT Gateway {gateway.Id}"));
 
-        // With several stacks, each would take the others' balancers for a stranger's, as it would their gateways.
+        // List load balancers only if there is one VPC. All simulated VPCs have the same ID, so each stack would mistake the other stacks'
+        // load balancers for foreign resources in its own VPC.
         var ofBalancers = graph.OfType("aws:ec2/vpc:Vpc").Count() == 1 ? OfBalancers(graph) : [];
         return [.. ofInstances.Where(each => each.Groups.Length > 0), .. ofGateways, .. ofBalancers, .. OfApplications(graph)];
     }
 
     /// <summary>
-    /// All stacks give their VPC the same id, so a request cannot say which it means. A gateway that only some of them have is left
-    /// out, because the others would take it for a stranger's.
+    /// Returns the NAT gateways that exist in every stack. All simulated VPCs have the same ID, so a request cannot select one VPC. If
+    /// other gateways were listed, a stack would mistake them for foreign resources in its own VPC.
     /// </summary>
     private static IEnumerable<GraphResource> GatewaysOfEveryVpc(Graph graph)
     {

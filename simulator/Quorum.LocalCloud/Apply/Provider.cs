@@ -3,22 +3,24 @@ using Quorum.LocalCloud.Resources;
 
 namespace Quorum.LocalCloud.Apply;
 
-/// <summary>Stands in for Pulumi's AWS provider: it creates, updates or deletes one resource. It runs under the world's lock.</summary>
+/// <summary>
+/// Simulates Pulumi's AWS provider, which creates, updates or deletes one resource at a time. The caller must hold the simulator's lock.
+/// </summary>
 internal sealed class Provider(World world, ResourceStore store)
 {
-    /// <summary>A rehearsal names resources here whose every change AWS refuses, as for a quota.</summary>
+    /// <summary>The names of resources for which every change fails with a quota error. Rehearsals use this to inject faults.</summary>
     public HashSet<string> Refused { get; } = [];
 
-    /// <summary>A rehearsal names resources here whose next change is carried out, while its answer is lost.</summary>
+    /// <summary>The names of resources whose next change succeeds but returns no response. Rehearsals use this to inject faults.</summary>
     public HashSet<string> Unanswered { get; } = [];
 
-    /// <summary>A rehearsal names resources here whose refresh fails.</summary>
+    /// <summary>The names of resources whose refresh fails. Rehearsals use this to inject faults.</summary>
     public HashSet<string> Unreadable { get; } = [];
 
-    /// <summary>AWS lets some new accounts create no load balancer until its support has lifted that.</summary>
+    /// <summary>Simulates a new account that cannot create load balancers until AWS Support lifts the restriction.</summary>
     public bool RefusesBalancers { get; set; }
 
-    /// <summary>Null in an account without such rules. They end with the process.</summary>
+    /// <summary>The company's service control policy, or null if the account has none. It is lost when the process exits.</summary>
     public CompanyRules? Company { get; set; }
 
     public ResourceEffects Effects => new(world, world.Get<Inventory>(), store.Graph);
@@ -45,14 +47,14 @@ internal sealed class Provider(World world, ResourceStore store)
         Require(resource, Rules.AgainstMaking(resource));
         if (resource.Custom && store.Find(resource.Urn) is null) throw new RefusedException($"NotFound: {resource.AwsName} does not exist");
 
-        // The provider detaches nothing when the list is left out. Only an empty list does that.
+        // If the list of target groups is omitted, the provider leaves them attached. Only an empty list detaches them.
         if (store.Find(resource.Urn)?.Inputs[GraphResource.TargetGroupsInput] is { } attached)
             resource.Inputs[GraphResource.TargetGroupsInput] ??= attached.DeepClone();
 
         Put(resource);
     }
 
-    /// <summary>A resource that is gone already counts as deleted.</summary>
+    /// <summary>Deletes a resource. The call also succeeds if the resource no longer exists.</summary>
     public void Delete(GraphResource asked)
     {
         if (store.Find(asked.Urn) is not { } resource) return;
@@ -77,7 +79,7 @@ internal sealed class Provider(World world, ResourceStore store)
         Effects.Remove(resource);
     }
 
-    /// <summary>SNS deletes them with their topic.</summary>
+    /// <summary>Removes a topic's subscriptions, as SNS does when the topic is deleted.</summary>
     private void RemoveSubscriptions(GraphResource topic)
     {
         var all = store.Graph.OfType(GraphTopics.SubscriptionType).ToList();

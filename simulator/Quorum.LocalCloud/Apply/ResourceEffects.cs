@@ -12,8 +12,11 @@ using Quorum.Models.Ecs;
 
 namespace Quorum.LocalCloud.Apply;
 
-/// <summary>Carries a resource into the models: a group starts an instance, a volume gets a folder, and so on.</summary>
-/// <param name="graph">What the account has, with the change.</param>
+/// <summary>
+/// Applies a resource change to the simulated services. For example, an Auto Scaling group launches an instance, and a volume gets a
+/// folder.
+/// </summary>
+/// <param name="graph">The account's resources after the change.</param>
 internal sealed class ResourceEffects(World world, Inventory inventory, Graph graph)
 {
     private readonly EcsModel _ecs = world.Get<EcsModel>();
@@ -49,7 +52,7 @@ internal sealed class ResourceEffects(World world, Inventory inventory, Graph gr
         Rebuild(resource);
     }
 
-    /// <summary>Returns false when the models have lost or changed what the resource made, as after a call by hand.</summary>
+    /// <summary>Returns false if the simulated resource has drifted or no longer exists, for example after a manual API call.</summary>
     public bool IsIntact(GraphResource resource) => resource.Type switch
     {
         ResourceTypes.Cluster => _ecs.FindCluster(resource.AwsName) is not null,
@@ -62,8 +65,11 @@ internal sealed class ResourceEffects(World world, Inventory inventory, Graph gr
         _ => true,
     };
 
-    /// <summary>A volume that has lost its slot's tag makes room for a new one. Its data moves to a folder named after its id.</summary>
-    /// <returns>False when the slot has no such volume.</returns>
+    /// <summary>
+    /// Releases a volume that no longer has the slot tag, so that the slot can get a new volume. The old volume's data moves to a folder
+    /// named after the volume ID.
+    /// </summary>
+    /// <returns>False if the slot has no untagged volume.</returns>
     public bool SetFormerAside(GraphResource volume)
     {
         if (Untagged(volume) is not { } former) return false;
@@ -84,12 +90,12 @@ internal sealed class ResourceEffects(World world, Inventory inventory, Graph gr
 
     private Site SiteOf(GraphResource resource) => inventory.SiteOf(resource.Stack);
 
-    /// <summary>The key of a group, or of the group that a volume is for.</summary>
+    /// <summary>Returns the inventory key of an Auto Scaling group. For a volume, returns the key of the group that uses it.</summary>
     private string KeyOf(GraphResource resource) => SiteOf(resource).Key(resource.GroupName);
 
     private string IdOf(string prefix, GraphResource resource) => inventory.IdFor(prefix, SiteOf(resource).Key(resource.Id));
 
-    /// <summary>Makes again what several resources define together.</summary>
+    /// <summary>Rebuilds the state that depends on several resources, such as IAM roles, SNS topics and the load balancer.</summary>
     private void Rebuild(GraphResource changed)
     {
         var type = changed.Type;
@@ -125,7 +131,7 @@ internal sealed class ResourceEffects(World world, Inventory inventory, Graph gr
     private bool LacksTargetGroup(GraphResource group) =>
         !group.TargetGroups.All(arn => graph.Resources.Any(resource => resource.IsTargetGroup(arn)));
 
-    /// <summary>Null unless there is the whole of it: balancer, listener, target group.</summary>
+    /// <summary>Returns the stack's network load balancer, or null if the balancer, listener or target group is missing.</summary>
     private InventoryBalancer? Balancer(Graph stack)
     {
         const int usualSeconds = 30, usualThreshold = 3;
@@ -176,7 +182,7 @@ internal sealed class ResourceEffects(World world, Inventory inventory, Graph gr
         Directory.CreateDirectory(inventory.VolumeFolder(KeyOf(resource)));
     }
 
-    /// <summary>As EC2 keeps them: a change makes another version, and what runs stays on the one it was started from.</summary>
+    /// <summary>Stores a launch template. As in EC2, a change creates a new version and does not affect running instances.</summary>
     private void Template(GraphResource resource)
     {
         var id = IdOf("lt", resource);
@@ -186,7 +192,7 @@ internal sealed class ResourceEffects(World world, Inventory inventory, Graph gr
         var versions = known?.Versions ?? [];
         if (versions.Count == 0 || versions[^1].Content != content)
         {
-            // The profile by ARN, as the infrastructure program names it, or by name.
+            // The instance profile can be specified by ARN or by name. The infrastructure program uses the ARN.
             var named = resource.Inputs["iamInstanceProfile"] is { } given ? $"{given["arn"] ?? given["name"]}" : "";
             var script = Convert.FromBase64String(resource.Text("userData") ?? "");
             versions.Add(new(
@@ -199,7 +205,8 @@ internal sealed class ResourceEffects(World world, Inventory inventory, Graph gr
         }
         inventory.Templates.Add(new(id, resource.AwsName, resource.Tags(), known?.CreatedAt ?? world.UtcNow, versions));
 
-        // A group names the latest version. In the graph that is always 1, so the group's own inputs do not change.
+        // Update the Auto Scaling groups to the latest template version here. The graph always shows version 1, so a new version does not
+        // change a group's inputs.
         foreach (var group in graph.GroupsOf(resource).Where(group => inventory.Groups.ContainsKey(KeyOf(group)))) GroupInstance(group);
     }
 
@@ -243,7 +250,7 @@ internal sealed class ResourceEffects(World world, Inventory inventory, Graph gr
 
         GroupInstances.MatchPurchaseOption(world, inventory, instance);
 
-        // a changed template does not affect running instances: the group uses it for the next one
+        // A changed launch template does not affect the running instance. The group uses it for the next launch.
         if (slot.Length > 0) GroupInstances.Register(world, inventory, _ecs.CreateCluster(clusterName), instance);
     }
 
@@ -256,7 +263,7 @@ internal sealed class ResourceEffects(World world, Inventory inventory, Graph gr
             Site = SiteOf(group).Number,
         }.From(template.Id, template.Latest);
 
-    // The provider tries again until ECS has noticed that the instances are gone.
+    // Deregister the instances first, because the real provider retries the deletion until ECS detects that they are gone.
     private void RemoveCluster(string name)
     {
         if (_ecs.FindCluster(name) is not { } cluster) return;

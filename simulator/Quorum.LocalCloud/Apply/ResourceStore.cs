@@ -3,10 +3,10 @@ using Quorum.LocalCloud.Foundation;
 
 namespace Quorum.LocalCloud.Apply;
 
-/// <summary>Every resource that the account has, whether a stack knows it or not.</summary>
+/// <summary>Stores every resource in the account, including resources that no stack tracks.</summary>
 internal sealed class ResourceStore(World world) : IEntryPart
 {
-    /// <summary>The key is the URN. That of a resource which was made a second time has a number after it.</summary>
+    /// <summary>The resources by URN. If a resource is created twice, the duplicate's key is the URN followed by a number.</summary>
     private readonly OrderedDictionary<string, GraphResource> _all = [];
 
     public string Name => "resources";

@@ -22,21 +22,21 @@ internal static class ResourceTypes
     public const string Volume = "aws:ebs/volume:Volume";
     public const string Zone = "aws:route53/zone:Zone";
 
-    /// <summary>These change how the embedded AWS behaves. It only keeps the others on record.</summary>
+    /// <summary>The resource types that affect the behaviour of the embedded AWS. Other types are only recorded.</summary>
     public static readonly HashSet<string> WithEffect =
     [
         Address, Balancer, Cluster, Group, Listener, LogGroup, Parameter, Subnet, Targets, Template, Volume, Zone,
         AlarmStore.Type, CommandDocuments.Type, GraphTopics.TopicType, GraphTopics.SubscriptionType, .. GraphRoles.Types,
     ];
 
-    /// <summary>These have no unique name, so a second create makes a second one.</summary>
+    /// <summary>The resource types that have no unique name. Creating such a resource twice produces a duplicate.</summary>
     public static readonly HashSet<string> Nameless =
     [
         Address, Key, Volume, "aws:ec2/internetGateway:InternetGateway", "aws:ec2/natGateway:NatGateway",
         "aws:ec2/routeTable:RouteTable", "aws:ec2/vpc:Vpc",
     ];
 
-    /// <summary>Types whose name is unique in an account and region, with the input that has the name.</summary>
+    /// <summary>The resource types whose names are unique in an account and region, each mapped to the input that holds the name.</summary>
     public static readonly Dictionary<string, string> NamedOnce = new()
     {
         [Balancer] = "name",
@@ -54,6 +54,9 @@ internal static class ResourceTypes
         ["aws:kms/alias:Alias"] = "name",
     };
 
-    /// <summary>A second create of these writes over the first. That of a type in neither list is refused.</summary>
+    /// <summary>
+    /// The resource types for which a second create overwrites the existing resource. For other types, a second create fails unless the
+    /// type has no unique name.
+    /// </summary>
     public static readonly HashSet<string> Overwritten = [AlarmStore.Type, Cluster, GraphTopics.TopicType, GraphTopics.SubscriptionType];
 }

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Quorum.LocalCloud.Apply;
 
-/// <summary>What AWS refuses of a single resource, whatever else the graph has.</summary>
+/// <summary>The AWS validation rules that apply to a single resource, regardless of other resources.</summary>
 internal static partial class ServiceRules
 {
     private const int BaseIops = 3000, IopsPerGiB = 500, IopsPerThroughput = 4;
@@ -26,7 +26,7 @@ internal static partial class ServiceRules
     [GeneratedRegex("^(aws|amazon|amzn)", RegexOptions.IgnoreCase)]
     private static partial Regex ReservedName { get; }
 
-    // The regions opened since 2024.
+    // Regions that opened in 2024 or later have no ec2messages endpoint service.
     [GeneratedRegex(@"\.(ap-east-2|ap-southeast-[5-7]|mx-central-1)\.ec2messages\z")]
     private static partial Regex MissingService { get; }
 }

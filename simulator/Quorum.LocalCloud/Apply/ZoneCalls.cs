@@ -5,7 +5,7 @@ using Quorum.LocalCloud.Resources;
 
 namespace Quorum.LocalCloud.Apply;
 
-/// <summary>Route 53's calls about the private hosted zones and the slots' names in them.</summary>
+/// <summary>Handles the Route 53 calls for private hosted zones and the slots' DNS records.</summary>
 internal sealed class ZoneCalls(World world)
 {
     private const string Change = "ChangeResourceRecordSets";
@@ -68,7 +68,7 @@ internal sealed class ZoneCalls(World world)
         var stack = Account.Around(zone);
         var declared = stack.OfType("aws:route53/record:Record").Where(record => record.Text("zoneId") == zone.Id);
 
-        // The zones of two stacks have the same id here, so the call may mean either.
+        // In the simulator, the hosted zones of different stacks have the same ID, so list the slot records of all matching zones.
         var slots = from each in Account.OfType(ResourceTypes.Zone)
                     where each.Id == zone.Id
                     from instance in Inventory.NamedSlotsOf(Inventory.SiteOf(each.Stack))

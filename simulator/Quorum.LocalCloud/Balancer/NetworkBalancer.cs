@@ -9,19 +9,19 @@ using Quorum.LocalCloud.Resources;
 namespace Quorum.LocalCloud.Balancer;
 
 /// <summary>
-/// The network load balancer of one site, on an address of its own: passes connections on to the slots' instances, and is as slow
-/// as the real one to notice what became of them.
+/// The network load balancer of one stack. It listens on its own address and forwards connections to the slots' instances. It detects
+/// changes in target health as slowly as a real load balancer.
 /// </summary>
 internal sealed class NetworkBalancer(World world, Inventory inventory, Site site) : IAsyncDisposable
 {
-    /// <summary>By instance id.</summary>
+    /// <summary>The health of each target, by instance ID.</summary>
     private readonly Dictionary<string, TargetHealth> _targets = new(StringComparer.Ordinal);
 
     private InventoryBalancer? _running;
     private CancellationTokenSource _stop = new();
     private Task _work = Task.CompletedTask;
 
-    /// <summary>Starts, changes or ends it as the inventory says. Under the world's lock.</summary>
+    /// <summary>Starts, updates or stops the load balancer to match the inventory. The caller must hold the simulator's lock.</summary>
     public void Arrange()
     {
         if (site.Balancer?.DoesTheSameAs(_running) ?? _running is null) return;
@@ -53,7 +53,7 @@ internal sealed class NetworkBalancer(World world, Inventory inventory, Site sit
         await CheckAsync(balancer, stop);
     }
 
-    /// <summary>One of the targets that get connections. When none is healthy, all do: AWS calls that "fail open".</summary>
+    /// <summary>Picks the target for a new connection. If no target is healthy, all targets are eligible ("fail open" in AWS).</summary>
     private string Choose() => world.Do(() =>
     {
         var targets = Targets().ToList();
@@ -81,13 +81,13 @@ internal sealed class NetworkBalancer(World world, Inventory inventory, Site sit
         }
         catch (OperationCanceledException)
         {
-            // The end of this balancer.
+            // The load balancer was stopped.
         }
     }
 
     private async Task<bool> IsReadyAsync(InventoryInstance target, InventoryBalancer balancer, CancellationToken stop)
     {
-        // With kept state the first check may come before there is any runtime.
+        // After a restart from saved state, the first health check can run before the task runtime exists.
         return world.Find<ContainerNetwork>() is { } containers
             ? await containers.AcceptsAsync(new(IPAddress.Parse(target.Address), ContainerSpec.ReadinessPort(target.Address)), stop)
             : world.Find<SimulatedNodes>()?.IsReady(target.Address, balancer.CheckPort) == true;

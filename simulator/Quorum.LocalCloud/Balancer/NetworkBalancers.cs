@@ -3,12 +3,12 @@ using Quorum.LocalCloud.Resources;
 
 namespace Quorum.LocalCloud.Balancer;
 
-/// <summary>The load balancers of the account, one for each site.</summary>
+/// <summary>The account's network load balancers, one for each stack.</summary>
 internal sealed class NetworkBalancers(World world, Inventory inventory) : IAsyncDisposable
 {
     private readonly List<NetworkBalancer> _all = [];
 
-    /// <summary>Starts, changes or ends each as the inventory says. Under the world's lock.</summary>
+    /// <summary>Starts, updates or stops each load balancer to match the inventory. The caller must hold the simulator's lock.</summary>
     public void Arrange()
     {
         foreach (var site in inventory.Sites.Skip(_all.Count)) _all.Add(new(world, inventory, site));

@@ -3,7 +3,7 @@ using Quorum.LocalCloud.Protocol;
 
 namespace Quorum.LocalCloud.CloudWatch;
 
-/// <summary>CloudWatch's metrics and alarms in AWS JSON: what slots put, and what people look at.</summary>
+/// <summary>Handles the CloudWatch calls for metrics and alarms, using the AWS JSON protocol.</summary>
 internal static class AlarmArea
 {
     private const string Target = "GraniteServiceVersion20100801";

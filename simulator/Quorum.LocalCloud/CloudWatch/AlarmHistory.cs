@@ -7,19 +7,21 @@ namespace Quorum.LocalCloud.CloudWatch;
 internal sealed record HistoryItem(
     string AlarmName, DateTimeOffset Timestamp, string HistoryItemType, string HistorySummary, string HistoryData);
 
-/// <summary>Notifies an alarm's topics of each change of state. Only this history tells whether that worked.</summary>
+/// <summary>
+/// Records alarm state changes and notifies each alarm's SNS topics. Only the alarm history shows whether a notification succeeded.
+/// </summary>
 internal sealed class AlarmHistory(World world)
 {
     private const int Kept = 2000;
 
-    /// <summary>CloudWatch acts after it has answered the call that changed the state.</summary>
+    /// <summary>The delay before alarm actions run. CloudWatch first responds to the call that changed the alarm state.</summary>
     private static readonly TimeSpan ActionDelay = TimeSpan.FromMilliseconds(100);
 
     private readonly Queue<HistoryItem> _items = new();
 
     public static string Arn(string? region, string? alarm) => $"arn:aws:cloudwatch:{region}:{World.Account}:alarm:{alarm}";
 
-    /// <returns>The oldest item comes first.</returns>
+    /// <returns>The alarm's history items, oldest first.</returns>
     public List<HistoryItem> Of(string alarm) => [.. _items.Where(item => item.AlarmName == alarm)];
 
     public void Changed(Alarm alarm, (string State, string Reason) before, (string State, string Reason) now)

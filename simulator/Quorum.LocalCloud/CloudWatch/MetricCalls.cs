@@ -22,7 +22,7 @@ internal static class MetricCalls
         Require(!space.StartsWith("AWS/", StringComparison.Ordinal), "The value AWS/ for parameter Namespace is invalid.", Invalid);
         Require(request.Items("MetricData").Count > 0, "MetricData is required", Missing);
         Require(request.Items("MetricData").Count <= MostData, $"MetricData must not have more than {MostData} members.", Invalid);
-        // All are checked before one is kept.
+        // Validate all data points before storing any of them.
         var data = Parts(request, "MetricData").Select(datum =>
         {
             datum.Refuse(Invalid, "Values", "Counts", "StorageResolution");
@@ -79,7 +79,7 @@ internal static class MetricCalls
         Require(period > 0 && period % MetricStore.Minute == 0, "The parameter Period must be a multiple of 60.");
         var statistic = Samples.Statistic(stat.Required("Stat", Validation));
         var key = Key(metric.Required("Namespace", Validation), metric, Validation);
-        // Old data is kept in coarser steps only. A period that does not fit them finds nothing.
+        // CloudWatch keeps old data at a lower resolution. A query returns nothing unless its period is a multiple of that resolution.
         var age = query.World.UtcNow.ToUnixTimeSeconds() - start;
         var step = age switch { > 63 * Day => Hour, > 15 * Day => Report, _ => MetricStore.Minute };
         var found = period % step == 0 ? query.World.Get<MetricStore>().Read(key, start - start % step, end, period) : [];
@@ -120,7 +120,7 @@ internal static class MetricCalls
             : throw new AwsException(Invalid, $"The value {part.Body[name]} for parameter {name} is invalid.");
     }
 
-    /// <summary>A member that is a structure, to be read like the request.</summary>
+    /// <summary>Wraps a nested structure as a request, so that the same methods can read its fields.</summary>
     private static AwsRequest Part(AwsRequest whole, string name) =>
         whole with { Body = whole.Body[name] as JsonObject ?? throw new AwsException(Validation, $"{name} is required") };
 

@@ -2,7 +2,7 @@ using Quorum.LocalCloud.Protocol;
 
 namespace Quorum.LocalCloud.CloudWatch;
 
-/// <summary>The history of metrics, by the minute. It begins anew with the process.</summary>
+/// <summary>Stores metric history at one-minute resolution. The history is lost when the process exits.</summary>
 internal sealed class MetricStore
 {
     public const int Minute = 60;
@@ -10,7 +10,7 @@ internal sealed class MetricStore
     private readonly Dictionary<string, Dictionary<long, Samples>> _metrics = new(StringComparer.Ordinal);
 
     /// <param name="metric">See <see cref="Alarm.MetricKey"/>.</param>
-    /// <param name="time">In Unix seconds, as all times here.</param>
+    /// <param name="time">The timestamp in Unix seconds, like all times in this class.</param>
     public void Add(string metric, long time, Samples samples)
     {
         if (!_metrics.TryGetValue(metric, out var minutes)) _metrics[metric] = minutes = [];
@@ -18,7 +18,7 @@ internal sealed class MetricStore
         minutes[minute] = minutes.TryGetValue(minute, out var before) ? before.With(samples) : samples;
     }
 
-    /// <returns>The periods that have samples; the first one begins at the start.</returns>
+    /// <returns>The periods that contain samples. Periods are aligned to the start time.</returns>
     public IEnumerable<(long Time, Samples Samples)> Read(string metric, long start, long end, int period) =>
         from minute in _metrics.GetValueOrDefault(metric) ?? []
         where start <= minute.Key && minute.Key < end
@@ -26,7 +26,7 @@ internal sealed class MetricStore
         select (same.Key, same.Aggregate((all, next) => all.With(next)));
 }
 
-/// <summary>What CloudWatch keeps of a metric's values.</summary>
+/// <summary>The statistics that CloudWatch stores for a metric's values.</summary>
 internal readonly record struct Samples(double Count, double Sum, double Minimum, double Maximum)
 {
     public Samples(double value) : this(1, value, value, value)

@@ -1,4 +1,4 @@
 namespace Quorum.LocalCloud.Containers;
 
-/// <summary>A task cannot start. The message is its stop reason, in the words of ECS.</summary>
+/// <summary>Thrown when a task cannot start. The message is the stop reason that ECS would report.</summary>
 internal sealed class ContainerException(string message) : Exception(message);

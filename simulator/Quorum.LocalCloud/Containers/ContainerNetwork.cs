@@ -10,22 +10,24 @@ using Quorum.LocalCloud.Foundation;
 namespace Quorum.LocalCloud.Containers;
 
 /// <summary>
-/// The network of one embedded AWS's containers: the loopback of an idle container, which they all join. So they need no address and no
-/// port of this machine, and the engine may run in a virtual machine. Connections go in over the engine's socket, unless this
-/// process may enter that network.
+/// The network shared by the containers of one embedded AWS. All containers use the loopback interface of one idle container, so they need
+/// no host address or port, and the Docker engine can run in a virtual machine. This process connects to them directly if it can enter
+/// their network namespace, and otherwise through the engine's socket.
 /// </summary>
-/// <param name="folder">Takes the files that play the private DNS zone.</param>
+/// <param name="folder">The folder for the hosts files that simulate the private DNS zone.</param>
 /// <param name="image">Any image with bash.</param>
 internal sealed class ContainerNetwork(IDockerClient engine, string worldId, string folder, string image)
 {
-    /// <summary>Stands in the label of the idle container, where others have their task.</summary>
+    /// <summary>The value of the task label on the idle network container, which belongs to no ECS task.</summary>
     public const string NoTask = "network";
 
     public const string HostName = "quorum";
 
     private const int NameBytes = 8;
 
-    /// <summary>Starting a shell is expensive, and most attempts go to nodes that are still starting.</summary>
+    /// <summary>
+    /// Idle shells, kept for reuse. Starting a shell is slow, and most connection attempts go to nodes that are still starting.
+    /// </summary>
     private readonly ConcurrentQueue<ShellConnection> _unused = new();
 
     private Task<NetworkNamespace?>? _inside;
@@ -34,7 +36,7 @@ internal sealed class ContainerNetwork(IDockerClient engine, string worldId, str
 
     public string Container { get; } = $"quorum-network-{worldId}";
 
-    /// <returns>The idle container, with its process on the engine's machine; null when it does not run.</returns>
+    /// <returns>The idle container's ID and its process ID on the Docker host, or null if the container is not running.</returns>
     public async Task<(string Id, long Pid)?> FindAsync(CancellationToken cancellation)
     {
         try
@@ -48,18 +50,18 @@ internal sealed class ContainerNetwork(IDockerClient engine, string worldId, str
         }
     }
 
-    /// <returns>The file of the network's namespace; null when this process cannot enter it.</returns>
+    /// <returns>The path of the network namespace file, or null if this process cannot enter the namespace.</returns>
     public async Task<string?> NamespaceFileAsync(CancellationToken cancellation)
     {
         if (!MayEnter || await FindAsync(cancellation) is not var (id, pid)) return null;
 
-        // The number may be one of a virtual machine, and mean another process here.
+        // If the engine runs in a virtual machine, the same process ID can belong to an unrelated process on this machine.
         var groups = $"/proc/{pid}/cgroup";
         var isHere = File.Exists(groups) && (await File.ReadAllTextAsync(groups, cancellation)).Contains(id, StringComparison.Ordinal);
         return isHere ? $"/proc/{pid}/ns/net" : null;
     }
 
-    /// <exception cref="DockerApiException">The engine cannot run the image, or does not see this machine's files.</exception>
+    /// <exception cref="DockerApiException">The engine cannot run the image, or cannot access this machine's files.</exception>
     public async Task StartAsync(CancellationToken cancellation)
     {
         while (_unused.TryDequeue(out var shell)) await shell.DisposeAsync();
@@ -78,13 +80,15 @@ internal sealed class ContainerNetwork(IDockerClient engine, string worldId, str
         _inside = null;
     }
 
-    /// <summary>A container's <c>/etc/hosts</c>. The JVM wants its own host name to resolve, as an instance's does in its VPC.</summary>
-    /// <param name="privateNames">Name → address.</param>
+    /// <summary>
+    /// Returns the mount for a container's <c>/etc/hosts</c>. The JVM needs its own host name to resolve, as it does in a VPC.
+    /// </summary>
+    /// <param name="privateNames">The IP address of each private DNS name.</param>
     public Mount Hosts(IReadOnlyDictionary<string, string> privateNames)
     {
         var lines = privateNames.Select(pair => $"{pair.Value} {pair.Key}\n").Order(StringComparer.Ordinal);
         var content = Encoding.UTF8.GetBytes($"127.0.0.1 localhost {HostName}\n{string.Concat(lines)}");
-        // Named by its content and never changed: a virtual machine may see a change late.
+        // The file is named after its content hash and never modified, because a virtual machine may see modifications late.
         var file = Path.Combine(folder, $"hosts-{Convert.ToHexStringLower(SHA256.HashData(content).AsSpan(0, NameBytes))}");
         lock (_unused)
         {
@@ -94,7 +98,7 @@ internal sealed class ContainerNetwork(IDockerClient engine, string worldId, str
         return new() { Type = "bind", Source = file, Target = "/etc/hosts", ReadOnly = true };
     }
 
-    /// <exception cref="SocketException">Nothing listens there, or the engine does not answer.</exception>
+    /// <exception cref="SocketException">Nothing listens at the address, or the Docker engine does not respond.</exception>
     public async Task<Stream> DialAsync(IPEndPoint address, CancellationToken cancellation)
     {
         var entering = _inside ??= EnterAsync();
@@ -105,7 +109,7 @@ internal sealed class ContainerNetwork(IDockerClient engine, string worldId, str
         return connection ?? throw new SocketException((int)SocketError.ConnectionRefused);
     }
 
-    /// <summary>Connects and hangs up, as a health check does.</summary>
+    /// <summary>Opens a connection and closes it immediately, like a TCP health check.</summary>
     public async Task<bool> AcceptsAsync(IPEndPoint address, CancellationToken cancellation)
     {
         if (await TryAsync(address, keep: false, cancellation) is not { } shell) return false;

@@ -122,13 +122,13 @@ internal sealed class ContainerRuntime(
             var live = keep?.Invoke();
             foreach (var stray in found.Where(container => live is null || !live.Contains(container.Labels[ContainerSpec.TaskLabel])))
             {
-                if (live is not null) world.Log.Write($"removing {stray.Names.FirstOrDefault()}: no task knows it");
+                if (live is not null) world.Log.Write($"removing container {stray.Names.FirstOrDefault()}, which belongs to no task");
                 await RemoveAsync(stray.ID);
             }
         }
         catch (Exception gone) when (IsEngineFailure(gone))
         {
-            world.Log.Write($"containers left over: {gone.Message}");
+            world.Log.Write($"could not remove leftover containers: {gone.Message}");
         }
     }
 
@@ -211,7 +211,7 @@ internal sealed class ContainerRuntime(
                 {
                     // This machine may not raise the limit: reported once, then left out.
                     if (!_forbidden.ContainsKey(name))
-                        world.Log.Write($"ulimit {name} of {launch.Family} is more than this machine allows: tasks get the engine's own");
+                        world.Log.Write($"ulimit {name} of {launch.Family} exceeds this machine's limit, so tasks use the engine default");
                     _forbidden[name] = true;
                     await RemoveAsync(created.ID);
                     var asked = spec.HostConfig!.Ulimits!.Select(limit => limit.Name).ToList();

@@ -4,20 +4,24 @@ using Quorum.Models.Ecs;
 namespace Quorum.LocalCloud.Containers;
 
 /// <summary>
-/// What a node gets whose volume is a folder. It sees the whole disk of this machine, of which a tenth may be 100 GB, and Elasticsearch's
-/// own watermarks would give it no shard. The task definition stays as it is on AWS, because only this machine knows what a volume is.
+/// Adjusts the settings of a node whose volume is a plain folder. The node sees this machine's entire disk, so the default disk watermarks
+/// could block shard allocation even with 100 GB free. The task definition stays the same as on AWS, because only this machine knows
+/// whether a volume is a folder.
 /// </summary>
 internal static class FolderVolume
 {
-    /// <summary>The pipeline puts this file into the folder of a new cluster, unless the team has watermarks of its own.</summary>
+    /// <summary>
+    /// The marker file that enables absolute disk watermarks. The pipeline creates it in a new cluster's folder, unless the team sets its
+    /// own watermarks.
+    /// </summary>
     public const string Mark = "absolute-watermarks";
 
-    /// <summary>The pipeline reads it, so that it does not advise a larger volume.</summary>
+    /// <summary>The node attribute that marks a volume as a folder, so that the pipeline does not recommend a larger volume.</summary>
     private const string Attribute = "node.attr.quorum_volume";
 
     private const string Watermark = "cluster.routing.allocation.disk.watermark.", Headroom = ".max_headroom";
 
-    /// <summary>As much as Elastic's own starter for laptops keeps free.</summary>
+    /// <summary>The disk space to keep free. Elastic's own local setup for laptops uses the same value.</summary>
     private const string KeptFree = "1gb";
 
     private static readonly string[] Levels = ["low", "high", "flood_stage"];
@@ -30,7 +34,8 @@ internal static class FolderVolume
         var environment = new Dictionary<string, string>(launch.Environment) { [Attribute] = "folder" };
         if (!File.Exists(Path.Combine(worldFolder, Mark))) return launch with { Environment = environment };
 
-        // A node does not start with a headroom beside an absolute watermark, and one before 8.5 does not know the setting.
+        // A node does not start if max_headroom is combined with an absolute watermark. Disable max_headroom only if the image sets it,
+        // because versions before 8.5 do not have the setting.
         var configuration = launch.ImageConfig.Labels.GetValueOrDefault(RegistryImages.ConfigLabel, "");
         var hasHeadroom = configuration.Split('\n').Any(line => line.Split('#')[0].Contains(Headroom[1..], StringComparison.Ordinal));
         foreach (var level in Levels)

@@ -8,18 +8,18 @@ using Quorum.LocalCloud.Oci;
 namespace Quorum.LocalCloud.Containers;
 
 /// <summary>
-/// Gets a task's image into the engine. An engine in a virtual machine cannot reach the embedded registry, so that registry's images are
-/// handed over through the engine's socket.
+/// Loads a task's image into the Docker engine. Images from the embedded registry are sent through the engine's socket, because an engine
+/// in a virtual machine cannot reach that registry.
 /// </summary>
 internal sealed class ImageLoader(World world, IDockerClient engine)
 {
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(10);
 
-    /// <summary>Slots start side by side, with the same image.</summary>
+    /// <summary>Allows one pull at a time, because slots start in parallel and use the same image.</summary>
     private readonly SemaphoreSlim _oneAtATime = new(1);
 
-    /// <returns>Its name in the engine.</returns>
-    /// <exception cref="ContainerException">The engine cannot get it.</exception>
+    /// <returns>The image's name in the Docker engine.</returns>
+    /// <exception cref="ContainerException">The engine cannot pull or load the image.</exception>
     public async Task<string> PullAsync(string image, CancellationToken cancellation)
     {
         await _oneAtATime.WaitAsync(cancellation);

@@ -19,7 +19,7 @@ internal sealed class NetworkCut(ContainerNetwork network)
     public async Task CutAsync(string slot, string address, IReadOnlyList<int> processes, CancellationToken cancellation)
     {
         if (await IptablesAsync(cancellation) is not { } iptables)
-            throw new RefusedException("cutting a node off needs root, iptables and an engine that runs on this Linux machine");
+            throw new RefusedException("isolating a node needs root, iptables and a Docker engine that runs on this Linux machine");
         var group = await GroupMatchAsync(slot, processes, cancellation);
         var chain = Chain(slot);
         string[][] rules =

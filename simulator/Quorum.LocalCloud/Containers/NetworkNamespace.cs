@@ -5,12 +5,15 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Quorum.LocalCloud.Containers;
 
-/// <summary>The containers' network, for a process that may enter it. A connection then needs no shell, whose start is slow.</summary>
+/// <summary>
+/// Opens connections directly in the containers' network namespace, if this process has permission to enter it. This is faster than
+/// starting a shell in a container for each connection.
+/// </summary>
 internal sealed class NetworkNamespace(SafeFileHandle network)
 {
     private const int NetworkKind = 0x4000_0000;
 
-    /// <returns>Null when this process may not enter it.</returns>
+    /// <returns>Null if this process is not permitted to enter the namespace.</returns>
     public static NetworkNamespace? Open(string file)
     {
         try
@@ -25,7 +28,7 @@ internal sealed class NetworkNamespace(SafeFileHandle network)
         }
     }
 
-    /// <returns>Null when nothing listens there.</returns>
+    /// <returns>Null if nothing listens at the address.</returns>
     public async Task<Stream?> TryDialAsync(IPEndPoint address, CancellationToken cancellation)
     {
         var socket = MakeSocket();
@@ -42,7 +45,10 @@ internal sealed class NetworkNamespace(SafeFileHandle network)
         }
     }
 
-    /// <summary>A socket stays in the network of the thread that made it. That thread ends at once, so no other code runs there.</summary>
+    /// <summary>
+    /// Creates a socket in the containers' network namespace. A socket keeps the namespace of the thread that created it. A temporary
+    /// thread is used so that no other code runs in that namespace.
+    /// </summary>
     private Socket MakeSocket()
     {
         var made = new TaskCompletionSource<Socket>();

@@ -11,16 +11,16 @@ using Quorum.Models.Ecs;
 
 namespace Quorum.LocalCloud.Containers;
 
-/// <summary>What runs the tasks.</summary>
+/// <summary>The runtime that was selected to run the ECS tasks.</summary>
 /// <param name="Name"><c>containers</c> or <c>simulated</c>.</param>
-/// <param name="Reason">Why, in one line, for Deploy to say.</param>
-/// <param name="BaseImage">The base image that the engine has; empty when simulated.</param>
+/// <param name="Reason">A one-line reason for the selection, which Deploy prints.</param>
+/// <param name="BaseImage">The base image found in the Docker engine, or an empty string for simulated nodes.</param>
 public sealed record RuntimeChoice(string Name, string Reason, string BaseImage = "")
 {
-    /// <summary>Which of some base images the engine has; null when simulated.</summary>
+    /// <summary>A function that returns the first of the given base images that the engine has. Null for simulated nodes.</summary>
     public Func<IReadOnlyList<string>, Task<string?>>? FirstOfAsync { get; init; }
 
-    /// <summary>Of the engine's processor, e.g. <c>linux/arm64</c>; null when simulated.</summary>
+    /// <summary>The Docker engine's platform, such as <c>linux/arm64</c>, or null for simulated nodes.</summary>
     public string? Platform { get; init; }
 
     /// <summary>Set when the engine is Podman.</summary>
@@ -28,8 +28,9 @@ public sealed record RuntimeChoice(string Name, string Reason, string BaseImage 
 }
 
 /// <summary>
-/// Chooses what runs the tasks, once, before the first task is started or taken up again: containers when an engine can serve, simulated
-/// nodes otherwise. Containers that were asked for by name must be had, and a cluster stays with the runtime that wrote its data.
+/// Selects the task runtime once, before the first task starts or resumes. Tasks run in containers if a Docker engine is usable, and as
+/// simulated nodes otherwise. Startup fails if containers were explicitly requested but are unavailable. An existing cluster keeps the
+/// runtime that wrote its data.
 /// </summary>
 internal static class RuntimeArea
 {
@@ -37,7 +38,10 @@ internal static class RuntimeArea
     private const string ChooseAnother = "choose another with docker context use, or with DOCKER_HOST";
     private const int IdBytes = 6;
 
-    /// <summary>A missing engine refuses at once. One whose virtual machine sleeps needs some seconds.</summary>
+    /// <summary>
+    /// The timeout for reaching the Docker engine. Without an engine, the connection fails immediately, but an engine in a sleeping virtual
+    /// machine needs several seconds to respond.
+    /// </summary>
     private static readonly TimeSpan EngineLimit = TimeSpan.FromSeconds(10);
 
     public static void Map(World world)
@@ -45,7 +49,7 @@ internal static class RuntimeArea
         var kept = world.Options.Runtime == "auto" ? KeptRuntime(world.Folder) : null;
         var wanted = kept ?? world.Options.Runtime;
         var choice = wanted == Simulated
-            ? Without(kept is null ? "as asked for (LocalRuntime = simulated)" : "this cluster began with them")
+            ? Without(kept is null ? "as requested (LocalRuntime = simulated)" : "this cluster was created with simulated nodes")
             : TryContainersAsync(world, insists: wanted == Containers).GetAwaiter().GetResult();
         world.Set(choice);
         world.Log.Write($"runtime: {choice.Reason}");
@@ -54,7 +58,7 @@ internal static class RuntimeArea
             throw new HostStartException(
                 ExitCodes.BadInput,
                 $"{(kept is null ? "LocalRuntime = containers" : "This cluster has real nodes")}, but "
-                    + $"{choice.Reason[SimulatedBecause.Length..]}. Start a Docker engine and pull or make "
+                    + $"{choice.Reason[SimulatedBecause.Length..]}. Start a Docker engine and pull or build "
                     + $"{string.Join(" or ", world.Options.BaseImages)}, or "
                     + (kept is null ? "use LocalRuntime = simulated" : "delete the cluster with its data: ./build.sh LocalDown --forget"));
         var nodes = world.Get<SimulatedNodes>();
@@ -64,7 +68,7 @@ internal static class RuntimeArea
 
     private static RuntimeChoice Without(string why) => new(Simulated, SimulatedBecause + why);
 
-    /// <returns>Null when no node has written anything yet.</returns>
+    /// <returns>The runtime that wrote the existing data, or null if no node has written data yet.</returns>
     private static string? KeptRuntime(string folder)
     {
         var volumes = new DirectoryInfo(Path.Combine(folder, "volumes"));
@@ -75,7 +79,7 @@ internal static class RuntimeArea
             : null;
     }
 
-    /// <param name="insists">The engine is tried in spite of an obstacle that the caller has named.</param>
+    /// <param name="insists">Whether to try the Docker engine even if the caller reported a reason not to use containers.</param>
     private static async Task<RuntimeChoice> TryContainersAsync(World world, bool insists)
     {
         if (!insists && world.Options.Obstacle is { } obstacle) return Without(obstacle);
@@ -89,7 +93,7 @@ internal static class RuntimeArea
         }
         catch (Exception unusable)
         {
-            // This only reads Docker's configuration, and the library has another type of exception for each mistake in it.
+            // Catch all exceptions: this block only reads Docker's configuration, and the library throws a different type for each error.
             return Without($"Docker's endpoint cannot be used ({unusable.Message.TrimEnd('.')}); {ChooseAnother}");
         }
 
@@ -102,7 +106,7 @@ internal static class RuntimeArea
         {
             var said = ((failed as DockerApiException)?.ResponseBody ?? failed.Message).Split("\"message\":")[^1].Trim('"', '}', ' ', '\n');
             choice = Without(said.Contains("bind source path does not exist", StringComparison.Ordinal)
-                ? $"the Docker engine does not see {world.Folder}; share that folder with its virtual machine"
+                ? $"the Docker engine cannot access {world.Folder}; share that folder with its virtual machine"
                 : $"the Docker engine cannot run {choice.BaseImage}: {said}");
         }
         if (choice.Name != Containers) engine.Dispose();
@@ -113,7 +117,7 @@ internal static class RuntimeArea
     {
         var id = IdOf(world.Folder);
         var network = new ContainerNetwork(engine, id, world.Folder, choice.BaseImage);
-        // A process that was killed before its folder was moved has left its containers on these volumes.
+        // If an earlier process was killed and its folder was then moved, its containers still use these volumes.
         foreach (var former in (world.State.Relocation?.FormerFolders ?? []).Where(folder => !Directory.Exists(folder)))
             await RuntimeOf(IdOf(former)).RemoveStraysAsync(keep: null);
         var runtime = RuntimeOf(id);
@@ -138,7 +142,7 @@ internal static class RuntimeArea
             new(world, engine, choice.Podman, worldId, network, () => PrivateNames(world), volume => VolumeGiB(world, volume));
     }
 
-    // The folder tells two checkouts and two profiles apart; the hash keeps its path out of labels.
+    // The folder is unique to a checkout and profile. It is hashed so that the path does not appear in container labels.
     private static string IdOf(string folder) =>
         Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(folder)).AsSpan(0, IdBytes));
 
@@ -162,11 +166,11 @@ internal static class RuntimeArea
                     Platform = version.Arch is "amd64" or "arm64" ? $"linux/{version.Arch}" : null,
                 };
             }
-            why = baseImages.Count == 0 ? "no base image was named" : $"the Docker engine has none of {string.Join(", ", baseImages)}";
+            why = baseImages.Count == 0 ? "no base image was specified" : $"the Docker engine has none of {string.Join(", ", baseImages)}";
         }
         catch (Exception failure)
         {
-            // Anything may listen at that address, so the failure can be of any type.
+            // Any program could be listening at the Docker endpoint, so the exception can be of any type.
             why = WhyUnusable(endpoint, failure.GetBaseException());
         }
         return Without(why);
@@ -183,7 +187,7 @@ internal static class RuntimeArea
                 }
                 catch (DockerImageNotFoundException)
                 {
-                    // the next one
+                    // Try the next image.
                 }
             }
             return null;
@@ -200,7 +204,7 @@ internal static class RuntimeArea
         _ => $"no Docker engine answers at {endpoint}; start it, or {ChooseAnother}",
     };
 
-    // What each instance's user data upserts into the private zone at boot.
+    // Returns the DNS records that the instances' user data writes to the private hosted zone at boot.
     private static Dictionary<string, string> PrivateNames(World world) => world.Do(() => world.Get<EcsModel>().Clusters
         .SelectMany(cluster => cluster.Instances)
         .Where(instance => instance.Slot.Length > 0)

@@ -5,7 +5,8 @@ using Docker.DotNet;
 namespace Quorum.LocalCloud.Containers;
 
 /// <summary>
-/// A TCP connection that a shell in a container makes for us: its input and output carry the bytes. Every image of Elasticsearch has bash.
+/// A TCP connection that bash opens inside a container and relays over its standard input and output. Every Elasticsearch image includes
+/// bash.
 /// </summary>
 internal sealed class ShellConnection(MultiplexedStream shell) : Stream
 {
@@ -43,7 +44,7 @@ internal sealed class ShellConnection(MultiplexedStream shell) : Stream
         return new(await engine.Exec.StartContainerExecAsync(exec.ID, new(), cancellation));
     }
 
-    /// <summary>The shell can be asked again, until it has a connection that it keeps.</summary>
+    /// <summary>Connects to the address. The shell can be reused for further attempts until it keeps a connection open.</summary>
     /// <returns>False when the connection was refused.</returns>
     public async Task<bool> ConnectAsync(IPEndPoint address, bool keep, CancellationToken cancellation)
     {
@@ -53,7 +54,8 @@ internal sealed class ShellConnection(MultiplexedStream shell) : Stream
         return answer[0] is (byte)'y' or (byte)'n' ? answer[0] == 'y' : throw new IOException("the container cannot run bash");
     }
 
-    // Stream's overloads for Memory call these two. TLS reads into an empty buffer first, which Docker's stream takes for its end.
+    // Stream's Memory overloads call these two methods. TLS starts with a zero-length read, which Docker's stream would treat as the end of
+    // the stream.
     public override async Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
         count == 0 ? 0 : (await shell.ReadOutputAsync(buffer, offset, count, cancellationToken)).Count;
 

@@ -37,7 +37,7 @@ internal static class SlotVolume
         }
         catch (RefusedException cannot)
         {
-            log($"{Path.GetFileName(folder)} has no disk of its own: {cannot.Message}");
+            log($"could not mount a separate disk for slot {Path.GetFileName(folder)}: {cannot.Message}");
             if (!IsMounted(folder) && File.Exists(image) && !Directory.EnumerateFileSystemEntries(folder).Any()) File.Delete(image);
         }
     }
@@ -47,8 +47,8 @@ internal static class SlotVolume
     {
         if (!IsMounted(folder))
             throw new RefusedException(
-                $"the volume of {Path.GetFileName(folder)} is a folder on this machine's disk, which would fill up with it; as root on "
-                    + "Linux, with loop devices, it has a disk of its own");
+                $"the volume of {Path.GetFileName(folder)} is a folder, so filling it would fill this machine's disk; "
+                    + "a volume gets a separate disk only when Quorum runs as root on Linux with loop devices");
         var disk = new DriveInfo(folder);
         var bytes = disk.AvailableFreeSpace - (long)(disk.TotalSize * (1 - Flooded));
         // Allocated, not written: the image stays as small as it was.

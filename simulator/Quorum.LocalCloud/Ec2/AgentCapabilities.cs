@@ -3,13 +3,13 @@ using Quorum.Models.Ecs;
 
 namespace Quorum.LocalCloud.Ec2;
 
-/// <summary>The attributes by which an ECS agent tells what it can do, as far as its instance's user data configures them.</summary>
+/// <summary>Derives an ECS agent's capability attributes from the instance's user data.</summary>
 internal static class AgentCapabilities
 {
     private static readonly string[] Optional = ["selinux", "apparmor"];
 
-    /// <param name="userData">Base64.</param>
-    /// <returns>Null without user data.</returns>
+    /// <param name="userData">The Base64-encoded user data.</param>
+    /// <returns>Null if there is no user data.</returns>
     public static string[]? Of(string? userData)
     {
         if (userData is null) return null;

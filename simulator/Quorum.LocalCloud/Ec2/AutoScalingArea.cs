@@ -7,7 +7,9 @@ using Quorum.LocalCloud.Resources;
 
 namespace Quorum.LocalCloud.Ec2;
 
-/// <summary>Auto Scaling: tells a group's last activity. No history is kept, so it follows from the group's present state.</summary>
+/// <summary>
+/// Reports an Auto Scaling group's latest activity. No history is stored, so the activity is derived from the group's current state.
+/// </summary>
 internal static class AutoScalingArea
 {
     private const string Invalid = "ValidationError";
@@ -19,7 +21,7 @@ internal static class AutoScalingArea
         operations.Add(AwsXml.AutoScaling, "DescribeScalingActivities", request => Describe(world, request));
     }
 
-    /// <summary>The calls that only describe have no resource level.</summary>
+    /// <summary>Returns the IAM resource for a request. Describe calls do not support resource-level permissions.</summary>
     private static string ResourceOf(AwsRequest request) => request.Operation.StartsWith("Describe", StringComparison.Ordinal)
         ? Right.Any
         : $"arn:aws:autoscaling:{request.Region}:{World.Account}:autoScalingGroup:{Guid.Empty}"

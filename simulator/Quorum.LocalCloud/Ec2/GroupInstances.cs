@@ -136,7 +136,7 @@ internal static class GroupInstances
         if (world.Get<RoleStore>().OfProfile(instance.Profile) is { } role
             && role.May(action, cluster.Arn, new Dictionary<string, string>()) != Ruling.Allowed)
         {
-            world.Log.Write($"{instance.Slot}: the agent cannot join {cluster.Name}: {role.Name} may not {action}");
+            world.Log.Write($"{instance.Slot}: the ECS agent cannot join cluster {cluster.Name}: role {role.Name} lacks {action}");
             return;
         }
         var version = inventory.Templates.Find(template => template.Id == instance.TemplateId)?.Versions

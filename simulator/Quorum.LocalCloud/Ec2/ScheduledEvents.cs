@@ -9,8 +9,8 @@ using Quorum.LocalCloud.Resources;
 namespace Quorum.LocalCloud.Ec2;
 
 /// <summary>
-/// The retirements that EC2 has scheduled. On its day the instance ends without a warning to its node.
-/// <c>PUT /_quorum/retirements/{instance}/{days}</c> schedules one, and <c>DELETE</c> on the instance cancels it.
+/// Simulates scheduled EC2 instance retirements. At the scheduled time, the instance is terminated without warning its node. <c>PUT
+/// /_quorum/retirements/{instance}/{days}</c> schedules a retirement, and <c>DELETE</c> on the instance cancels it.
 /// </summary>
 internal sealed class ScheduledEvents(World world, Inventory inventory) : IStatePart
 {
@@ -51,7 +51,7 @@ internal sealed class ScheduledEvents(World world, Inventory inventory) : IState
 
     private void Schedule(string instance, Retirement retirement)
     {
-        if (Running(instance) is null) throw new RefusedException($"{instance} does not run");
+        if (Running(instance) is null) throw new RefusedException($"instance {instance} is not running");
 
         _byInstance[instance] = retirement;
         world.State.Changed(Name);
@@ -60,7 +60,7 @@ internal sealed class ScheduledEvents(World world, Inventory inventory) : IState
 
     private void Cancel(string instance)
     {
-        var retirement = _byInstance.GetValueOrDefault(instance) ?? throw new RefusedException($"{instance} has no event");
+        var retirement = _byInstance.GetValueOrDefault(instance) ?? throw new RefusedException($"{instance} has no scheduled event");
         Schedule(instance, retirement with { IsCancelled = true });
     }
 
@@ -80,7 +80,7 @@ internal sealed class ScheduledEvents(World world, Inventory inventory) : IState
 
     private object Describe(AwsRequest request)
     {
-        // EC2 has no filter by tag for this call, and the others are not needed.
+        // EC2 does not support tag filters for this call, and Quorum does not need the other filters.
         if (request.Items("Filter").Any() || request.Text("IncludeAllInstances") == "true")
             throw AwsException.NotModelled("A filter of DescribeInstanceStatus", "InvalidParameterValue");
 
@@ -103,7 +103,7 @@ internal sealed class ScheduledEvents(World world, Inventory inventory) : IState
         };
     }
 
-    /// <summary>EC2 goes on listing an event that was cancelled, and marks only its description.</summary>
+    /// <summary>Describes a retirement event. EC2 still lists a cancelled event, and only adds a prefix to its description.</summary>
     private static object Event(Retirement retirement) => new
     {
         code = "instance-retirement",

@@ -6,19 +6,21 @@ using Quorum.LocalCloud.Resources;
 
 namespace Quorum.LocalCloud.Ec2;
 
-/// <summary>Plays the start-up script of a slot's instance (slot.sh): it says why it fails, and tries again until it succeeds.</summary>
+/// <summary>
+/// Simulates slot.sh, the startup script of a slot's instance. The script reports failures and retries until it succeeds.
+/// </summary>
 internal sealed class SlotBoot(World world)
 {
     private static readonly TimeSpan NextTry = TimeSpan.FromSeconds(3);
 
-    /// <summary>The instances whose last try has failed, each with its last line.</summary>
+    /// <summary>The last console line of each instance whose latest startup attempt failed.</summary>
     private readonly Dictionary<string, string> _failing = [];
 
     private Inventory Inventory => world.Get<Inventory>();
 
     public bool IsFailing(InventoryInstance instance) => _failing.ContainsKey(instance.Id);
 
-    /// <param name="again">Is called after a while if the script fails, unless the instance has ended.</param>
+    /// <param name="again">The retry action. It is called after a delay if the script fails, unless the instance was terminated.</param>
     public bool Succeeds(InventoryInstance instance, Action again)
     {
         var wasFailing = _failing.Remove(instance.Id);
@@ -52,7 +54,7 @@ internal sealed class SlotBoot(World world)
         var troubles = world.Get<Troubles>();
         if (troubles.Boots.GetValueOrDefault(instance.Group)?.Invoke(instance) is { } why) return why;
 
-        // A graph may give its slots no volumes at all.
+        // A resource graph can define slots without any volumes.
         var ofSite = Inventory.Volumes.FindAll(volume => volume.Site == instance.Site);
         if (!ofSite.Exists(volume => volume.Slot.Length > 0)) return null;
 

@@ -1,6 +1,6 @@
 namespace Quorum.LocalCloud.Ec2;
 
-/// <summary>What is wrong with the account's machines and volumes. It ends with the process.</summary>
+/// <summary>The faults injected into the account's instances and volumes. They are lost when the process exits.</summary>
 internal sealed class Troubles
 {
     public HashSet<(string Zone, string Type)> WithoutCapacity { get; } = [];
@@ -11,15 +11,17 @@ internal sealed class Troubles
     /// <summary>The volumes whose file system does not mount.</summary>
     public HashSet<string> Damaged { get; } = [];
 
-    /// <summary>The volumes that EBS does not change now, because an earlier change is not complete.</summary>
+    /// <summary>The volumes that EBS refuses to modify because an earlier modification is still in progress.</summary>
     public HashSet<string> BeingModified { get; } = [];
 
-    /// <summary>For each volume that an instance keeps beyond its end: that instance, and whether force takes it away.</summary>
+    /// <summary>
+    /// The volumes that are stuck attached to a terminated instance. Each entry holds the instance ID and whether a forced detach succeeds.
+    /// </summary>
     public Dictionary<string, (string Instance, bool YieldsToForce)> Holders { get; } = [];
 
-    /// <summary>For a slot's key: why an instance does not get through its start-up script, or null when it does.</summary>
+    /// <summary>Startup faults by slot key. Each function returns why an instance's startup script fails, or null if it succeeds.</summary>
     public Dictionary<string, Func<Resources.InventoryInstance, string?>> Boots { get; } = [];
 
-    /// <summary>The MiB below which a slot's node is killed.</summary>
+    /// <summary>The memory that each slot's node needs, in MiB. A node with less memory is killed.</summary>
     public Dictionary<string, int> NeededMemory { get; } = [];
 }

@@ -5,7 +5,7 @@ using Quorum.LocalCloud.Resources;
 
 namespace Quorum.LocalCloud.Ec2;
 
-/// <summary>EC2's calls about single volumes: their status, their tags, and detaching or deleting one.</summary>
+/// <summary>Handles the EC2 calls that report a volume's status, and that tag, detach or delete a volume.</summary>
 internal sealed class VolumeCalls(World world, Inventory inventory)
 {
     private Troubles Troubles => world.Get<Troubles>();
@@ -19,7 +19,7 @@ internal sealed class VolumeCalls(World world, Inventory inventory)
         operations.Add(AwsXml.Ec2, "DeleteVolume", Delete);
     }
 
-    /// <summary>The right to change one volume. Its tags are conditions.</summary>
+    /// <summary>Returns the IAM permission needed to change a volume, with the volume's tags as condition keys.</summary>
     public Right RightOn(string id, AwsRequest request)
     {
         var tags = inventory.Volumes.Find(volume => volume.Id == id)?.Tags ?? [];

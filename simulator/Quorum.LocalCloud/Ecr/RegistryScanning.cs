@@ -5,7 +5,7 @@ using Quorum.LocalCloud.Protocol;
 
 namespace Quorum.LocalCloud.Ecr;
 
-/// <summary>Who scans the registry's images: ECR itself, or Amazon Inspector. Neither finds a real vulnerability here.</summary>
+/// <summary>Simulates image scanning by ECR (basic) or Amazon Inspector (enhanced). Neither mode finds real vulnerabilities.</summary>
 internal sealed class RegistryScanning(World world) : IStatePart
 {
     private static readonly TimeSpan InspectorTakes = TimeSpan.FromSeconds(5);
@@ -13,7 +13,7 @@ internal sealed class RegistryScanning(World world) : IStatePart
 
     public string Name => "scanning";
 
-    /// <summary>What reading the findings needs besides ECR's own right.</summary>
+    /// <summary>The permissions needed to read scan findings, in addition to the ECR permission.</summary>
     public IReadOnlyList<Right> Rights =>
         _isEnhanced ? [new("inspector2:ListCoverage", Right.Any), new("inspector2:ListFindings", Right.Any)] : [];
 

@@ -3,14 +3,14 @@ using Quorum.Models.Ecs;
 
 namespace Quorum.LocalCloud.Ecs;
 
-/// <summary>What ECS refuses of task definitions and services for Fargate.</summary>
+/// <summary>The validation rules that ECS applies to Fargate task definitions and services.</summary>
 internal static class FargateRules
 {
     public const string Name = "FARGATE", Network = "awsvpc";
 
     private const int GiB = 1024, MaxStopSeconds = 120, MaxSubnets = 16, MaxGroups = 5;
 
-    /// <summary>The least and the most GiB of memory, by CPU units.</summary>
+    /// <summary>The minimum and maximum memory in GiB for each number of CPU units.</summary>
     private static readonly Dictionary<int, (double Least, int Most)> Sizes = new()
     {
         [256] = (0.5, 2),

@@ -1,14 +1,14 @@
 namespace Quorum.LocalCloud.Ecs;
 
-/// <summary>The target groups that services join. Each call is made under the world's lock.</summary>
+/// <summary>The target groups in which ECS services register their tasks. Callers must hold the simulator's lock.</summary>
 internal interface IServiceBalancers
 {
-    /// <exception cref="Models.Ecs.EcsException">A task on Fargate cannot join this group.</exception>
+    /// <exception cref="Models.Ecs.EcsException">A Fargate task cannot be registered in this target group.</exception>
     void Admit(string arn);
 
-    /// <summary>Says whether a service names the group, or a task is still in it.</summary>
+    /// <summary>Returns true if a service refers to the target group, or if a task is still registered in the group.</summary>
     bool IsInUse(string name);
 
-    /// <summary>Returns the group as DescribeTargetGroups shows it.</summary>
+    /// <summary>Returns the target group in the format of DescribeTargetGroups.</summary>
     object Describe(string arn);
 }

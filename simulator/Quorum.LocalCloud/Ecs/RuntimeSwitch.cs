@@ -3,13 +3,16 @@ using Quorum.Models.Ecs;
 
 namespace Quorum.LocalCloud.Ecs;
 
-/// <summary>Runs the tasks on Fargate that the world's runtime cannot.</summary>
+/// <summary>Runs the Fargate tasks that the simulator's main task runtime cannot run.</summary>
 internal interface IFargateRuntime : ITaskRuntime
 {
     bool Takes(TaskLaunch launch);
 }
 
-/// <summary>Whichever runtimes the world was given; areas register in any order. Each ignores a task that it does not know.</summary>
+/// <summary>
+/// Routes each task to the Fargate runtime or the main runtime. The runtimes are looked up on every call, because they can be registered in
+/// any order. A runtime ignores requests to stop a task that it does not know.
+/// </summary>
 internal sealed class RuntimeSwitch(World world) : ITaskRuntime
 {
     public void Start(TaskLaunch launch, ITaskEvents events) =>

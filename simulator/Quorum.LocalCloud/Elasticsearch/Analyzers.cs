@@ -4,10 +4,10 @@ using Quorum.Models.Elasticsearch;
 
 namespace Quorum.LocalCloud.Elasticsearch;
 
-/// <summary>Refuses a template whose mapping names an analyzer that nothing defines.</summary>
+/// <summary>Rejects a template whose mapping refers to an undefined analyzer.</summary>
 internal static class Analyzers
 {
-    /// <summary>Those of Elasticsearch and of Elastic's plugins.</summary>
+    /// <summary>The analyzers that Elasticsearch and Elastic's plugins provide.</summary>
     private static readonly Vocabulary BuiltIn = new(
         "default standard simple whitespace stop keyword pattern fingerprint snowball classic arabic armenian basque",
         "bengali brazilian bulgarian catalan chinese cjk czech danish dutch english estonian finnish french galician",
@@ -15,7 +15,7 @@ internal static class Analyzers
         "romanian russian serbian sorani spanish swedish thai turkish",
         "icu_analyzer kuromoji* nori polish smartcn ukrainian");
 
-    /// <summary>A component must be valid by itself, and must leave each stored template valid.</summary>
+    /// <summary>Checks that a component template is valid by itself, and that all stored index templates remain valid with it.</summary>
     public static void RequireOfComponent(ClusterState state, string name, JsonNode body)
     {
         Require([body]);
@@ -40,7 +40,7 @@ internal static class Analyzers
             .Select(key => key.Split('.') is ["index", "analysis", "analyzer", var name, ..] ? name : null)
             .ToList();
 
-        // A later part replaces what an earlier one says of a field.
+        // If several templates map the same field, the later template takes precedence.
         var mapping = new Dictionary<string, string?>();
         foreach (var (path, value) in parts.SelectMany(part => RestCall.Flatten(part["template"]?["mappings"])))
             mapping[path] = value;

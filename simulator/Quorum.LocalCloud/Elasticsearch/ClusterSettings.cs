@@ -5,10 +5,10 @@ using Quorum.Models.Elasticsearch;
 
 namespace Quorum.LocalCloud.Elasticsearch;
 
-/// <summary>The cluster settings that the model obeys. It stores all others that the real server takes.</summary>
+/// <summary>The cluster settings that affect the simulation. Other valid Elasticsearch settings are stored but have no effect.</summary>
 internal static class ClusterSettings
 {
-    /// <summary>Obeyed, with the default of 8.17.2.</summary>
+    /// <summary>The simulated settings that have a default, with their defaults from Elasticsearch 8.17.2.</summary>
     public static readonly IReadOnlyDictionary<string, string> Defaults = new Dictionary<string, string>
     {
         ["cluster.auto_shrink_voting_configuration"] = "true",
@@ -32,19 +32,19 @@ internal static class ClusterSettings
         "indices.recovery.max_bytes_per_sec",
     ];
 
-    // Nobody could tell from outside whether these are obeyed, so there is nothing to say about them.
+    // These settings are stored without a warning, because a client cannot observe whether the simulator applies them.
     private static readonly string[] KeptWithoutEffect = ["cluster.metadata.*", "indices.recovery.*"];
 
-    /// <summary>The defaults that depend on the version and on other settings.</summary>
+    /// <summary>Returns the max_headroom defaults, which depend on the Elasticsearch version and the watermark settings.</summary>
     public static IEnumerable<KeyValuePair<string, string>> Headrooms(ElasticsearchNode node, ClusterState state) =>
         from mark in new[] { Watermark.Low, Watermark.High, Watermark.Flood }
         where node.Version >= Watermark.FirstWithHeadroom
         select KeyValuePair.Create($"{mark.Setting}.max_headroom", mark.Given(state) is null ? $"{mark.HeadroomGiB}GB" : "-1");
 
-    /// <exception cref="RestError">As the real server refuses it.</exception>
+    /// <exception cref="RestError">Elasticsearch would reject the setting.</exception>
     public static void Check(RestCall call, string scope, string key, string? value)
     {
-        // A reset of several at once.
+        // A wildcard key with a null value resets several settings at once.
         if (key.EndsWith('*') && value is null) return;
         var isObeyed = Defaults.ContainsKey(key) || IsOneOf(ObeyedWithoutDefault, key) || IsOneOf(KeptWithoutEffect, key);
         var known = KnownSettings.For(call.Node.Version.Major, call.Node.Version.Minor);

@@ -5,7 +5,10 @@ using static Quorum.LocalCloud.Elasticsearch.Definitions;
 
 namespace Quorum.LocalCloud.Elasticsearch;
 
-/// <summary>Checks a definition, and rewrites it as Elasticsearch does: with defaults, and settings as nested text.</summary>
+/// <summary>
+/// Validates a template, lifecycle policy or ingest pipeline and normalizes it as Elasticsearch does: defaults are added, and settings
+/// become nested objects with string values.
+/// </summary>
 internal static class DefinitionReader
 {
     private const string Common = "version _meta deprecated";
@@ -17,7 +20,7 @@ internal static class DefinitionReader
     private const string OtherProcessors =
         "community_id drop fail fingerprint inference network_direction normalize_for_stream pipeline remove reroute script terminate";
 
-    /// <summary>The lists of field types and processors are complete up to here. Later versions keep adding to them.</summary>
+    /// <summary>The last major version for which the lists of field types and processors are complete.</summary>
     private const int LastMajorKnown = 8;
 
     public static JsonObject ComponentTemplate(RestCall call, ClusterState state)

@@ -12,7 +12,7 @@ internal static class Definitions
     public const string Ilm = "/_ilm/policy/", Pipeline = "/_ingest/pipeline/";
     public const string Synonyms = "/_synonyms/", Script = "/_scripts/";
 
-    /// <summary>What was stored, and what is built in. The real server, too, puts back what somebody has deleted of that.</summary>
+    /// <summary>Returns the stored and built-in definitions. As in Elasticsearch, a deleted built-in definition reappears.</summary>
     public static Dictionary<string, JsonNode> Of(ClusterState state, string api)
     {
         var all = state.Master?.Version is { } version ? BuiltIns.Of(api[..^1], new(version.Major, version.Minor)) : [];
@@ -30,13 +30,13 @@ internal static class Definitions
         ? priority
         : throw RestError.Invalid("index template priority must be >= 0");
 
-    /// <summary>The matching template with the highest priority; its value is null when none matches.</summary>
+    /// <summary>Returns the matching index template with the highest priority. The value is null if no template matches.</summary>
     public static KeyValuePair<string, JsonNode> TemplateFor(ClusterState state, string index) => Of(state, Template)
         .Where(each => Names(each.Value["index_patterns"]).Any(pattern => FileSystemName.MatchesSimpleExpression(pattern, index, false)))
         .OrderByDescending(each => Priority(each.Value))
         .FirstOrDefault();
 
-    /// <summary>The settings that a new index gets from its template.</summary>
+    /// <summary>Returns the settings that a new index gets from its template.</summary>
     public static Dictionary<string, string> SettingsFor(ClusterState state, string index) =>
         TemplateFor(state, index).Value is { } template ? SettingsOf(state, template) : [];
 

@@ -4,12 +4,12 @@ using Quorum.Models.Ecs;
 
 namespace Quorum.LocalCloud.Elasticsearch;
 
-/// <summary>Adds the simulated Elasticsearch nodes to the world; the ECS area finds them there as its task runtime.</summary>
+/// <summary>Registers the simulated Elasticsearch nodes, which the simulated ECS then uses as its task runtime.</summary>
 public static class ElasticsearchArea
 {
     public static void Map(WebApplication app, World world)
     {
-        // People wait for these nodes. A restart still lasts long enough for the write proof to see it.
+        // The delays are short because users wait for these nodes. A restart still takes long enough for the write proof to observe it.
         var nodes = new SimulatedNodes(world, new()
         {
             StartupMin = TimeSpan.FromMilliseconds(100),
@@ -32,7 +32,7 @@ public static class ElasticsearchArea
             return Task.FromResult<object>(new { });
         });
         new SlotTimer(world, nodes).Start();
-        // The runtime unless another takes its place: containers, where an engine answers and was not refused.
+        // Simulated nodes are the default runtime. Containers replace them if containers are allowed and a Docker engine responds.
         if (world.Find<ITaskRuntime>() is null) world.Set<ITaskRuntime>(nodes);
     }
 }

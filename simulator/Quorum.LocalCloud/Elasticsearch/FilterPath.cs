@@ -6,7 +6,9 @@ using System.Text.RegularExpressions;
 
 namespace Quorum.LocalCloud.Elasticsearch;
 
-/// <summary><c>filter_path</c>: dotted patterns with <c>*</c> within a name and <c>**</c> for any depth.</summary>
+/// <summary>
+/// Implements <c>filter_path</c>. In its dotted patterns, <c>*</c> matches within a field name and <c>**</c> matches any depth.
+/// </summary>
 public static partial class FilterPath
 {
     public static JsonNode Apply(JsonNode node, string patterns)
@@ -21,11 +23,14 @@ public static partial class FilterPath
         return JsonNode.Parse(kept.WrittenSpan)!;
     }
 
-    /// <summary>The patterns that are left at some depth. Thousands of copies have the same fields, so each name is matched once.</summary>
-    /// <param name="levels">All levels of this filter, by their patterns.</param>
+    /// <summary>
+    /// The patterns that remain to be matched at one depth of the response. Matches are cached by field name, because thousands of shard
+    /// copies have the same fields.
+    /// </summary>
+    /// <param name="levels">A cache of all levels of this filter, keyed by their patterns.</param>
     private sealed class Level(string[][] patterns, Dictionary<string, Level> levels)
     {
-        // A pattern that ends here names all of it.
+        // A pattern that ends at this level selects the entire subtree.
         private readonly bool _keepsAll = Array.Exists(patterns, pattern => pattern.Length == 0);
         private readonly Dictionary<string, Level> _below = [];
 
@@ -70,7 +75,10 @@ public static partial class FilterPath
         }
     }
 
-    /// <summary>What is left of a pattern below this name; nothing when it does not fit. A name with dots is still one name.</summary>
+    /// <summary>
+    /// Returns the rest of a pattern after it matches a field name, or nothing if it does not match. A field name that contains dots counts
+    /// as one name.
+    /// </summary>
     private static IEnumerable<string[]> Below(string[] pattern, string name) =>
         pattern.Length == 0 ? [pattern]
         : pattern[0] == "**" ? [pattern, .. Below(pattern[1..], name)]

@@ -8,7 +8,8 @@ using Quorum.LocalCloud.Foundation;
 namespace Quorum.LocalCloud.Elasticsearch;
 
 /// <summary>
-/// Checks each request to a node with security: 401 for unknown users, 403 for missing rights, worded as Elasticsearch does.
+/// Authenticates and authorizes requests to a node that has security enabled. It returns 401 for unknown users and 403 for missing
+/// privileges, with Elasticsearch's error messages.
 /// </summary>
 internal sealed class Guard(World world)
 {
@@ -17,30 +18,33 @@ internal sealed class Guard(World world)
 
     private static readonly TimeSpan CacheLife = TimeSpan.FromMinutes(20);
 
-    // Caches password checks, as Elasticsearch's realm does: deriving the hash for each request would dominate a write proof.
+    // Password checks are cached, as in an Elasticsearch realm. Otherwise password hashing would take most of a write proof's time.
     private static readonly ConcurrentDictionary<string, bool> Seen = new(StringComparer.Ordinal);
 
-    /// <summary>What a client may log in with; also as headers of a 401.</summary>
+    /// <summary>The supported authentication schemes, which a 401 response lists in its WWW-Authenticate headers.</summary>
     public static string[] Challenges { get; } = ["Basic realm=\"security\", charset=\"UTF-8\"", "Bearer realm=\"security\"", "ApiKey"];
 
-    /// <param name="route">Null for a call that is not modelled: refused later, but not to strangers.</param>
+    /// <param name="route">Null if the API is not modelled. Such a request is authenticated first and rejected later.</param>
     /// <exception cref="RestError">401 or 403.</exception>
     public Caller Admit(NodeSecurity security, RestCall call, Route? route)
     {
         var caller = Authenticate(security, call);
         if (route is null) return caller;
 
-        // A parameter can change what rights a call needs, so one that is not understood is refused first.
+        // Reject unknown parameters first, because a parameter can change which privileges a request needs.
         call.Allow(route.Parameters);
         if (call.RunAs is not null) caller = RunAs(security, call, route, caller);
-        // Elasticsearch refuses this before it looks at any right.
+        // Elasticsearch rejects wildcards in these actions before it checks privileges.
         if (route.Actions is ["indices:admin/delete" or "indices:admin/close" or "indices:admin/open"])
             Rest.RefuseWildcards(call);
         Authorization.Check(caller, call, route);
         return caller;
     }
 
-    /// <summary>The user of the header <c>es-security-runas-user</c>. One that does not exist is refused like a forbidden one.</summary>
+    /// <summary>
+    /// Returns the user specified by the <c>es-security-runas-user</c> header. An unknown user causes the same error as a user that the
+    /// caller may not run as.
+    /// </summary>
     private Caller RunAs(NodeSecurity security, RestCall call, Route route, Caller sender)
     {
         var name = call.RunAs!;
@@ -85,7 +89,7 @@ internal sealed class Guard(World world)
         return WithRoles(call, name, roles);
     }
 
-    // Without the index it answers as a real node does once its caches have ended.
+    // If the security index is unavailable, respond like a real node whose caches have expired.
     private StoredUser? FromIndex(NodeSecurity security, RestCall call, string name, string password)
     {
         var isElastic = name == SecurityDocuments.Elastic;

@@ -3,12 +3,12 @@ using Quorum.Models.Elasticsearch;
 
 namespace Quorum.LocalCloud.Elasticsearch;
 
-/// <summary>The indices that a call's path means: names, wildcards, and after a wildcard what <c>-name</c> takes out again.</summary>
+/// <summary>Resolves the index expression in a request path: names, wildcards, and <c>-name</c> exclusions after a wildcard.</summary>
 internal sealed class IndexChoice(RestCall call, Route route)
 {
     private readonly string[] _terms = call["index"] is null or "_all" ? ["*"] : call["index"]!.Split(',');
 
-    /// <summary>The names that are no wildcard. They must exist, and the caller must have the right to each.</summary>
+    /// <summary>The names without wildcards. Each must exist, and the caller must have privileges for it.</summary>
     public IEnumerable<string> Named => _terms.Where((term, at) => !term.Contains('*') && !Excludes(at));
 
     private bool TakesHidden => call.Query("expand_wildcards") is { } kinds
@@ -23,12 +23,15 @@ internal sealed class IndexChoice(RestCall call, Route route)
 
     private bool Excludes(int at) => _terms[at].StartsWith('-') && _terms.Take(at).Any(term => term.Contains('*'));
 
-    /// <summary>An exclusion takes out one name. An index that a wildcard also finds by an alias stays in.</summary>
+    /// <summary>
+    /// Returns true if the expression selects the index. An index that is excluded by name is still selected if a wildcard matches one of
+    /// its aliases.
+    /// </summary>
     private bool Takes(IndexState index) =>
         Takes(index, index.Name, term => Means(term, index))
         || index.Outline.Aliases.Keys.Any(alias => Takes(index, alias, term => Privileges.Matches(term, alias)));
 
-    /// <param name="name">The index's own name or an alias. A wildcard finds only names that the caller may use.</param>
+    /// <param name="name">The index name or an alias. A wildcard matches only names that the caller is authorized to use.</param>
     private bool Takes(IndexState index, string name, Func<string, bool> means)
     {
         var taken = false;
@@ -62,12 +65,12 @@ internal sealed class IndexChoice(RestCall call, Route route)
     }
 }
 
-/// <summary>What the wildcards in a route's path stand for.</summary>
+/// <summary>Specifies which indices the wildcards in a route's path can match.</summary>
 internal enum Wildcards
 {
-    /// <summary>The indices that are not hidden, and on which the caller has the route's actions.</summary>
+    /// <summary>The indices that are not hidden and on which the caller is authorized to perform the route's actions.</summary>
     Usable,
 
-    /// <summary>Every index: the answer comes from the cluster's state.</summary>
+    /// <summary>All indices. Used by routes that respond from the cluster state.</summary>
     All,
 }

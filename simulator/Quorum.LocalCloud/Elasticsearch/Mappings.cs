@@ -5,9 +5,7 @@ using Quorum.LocalCloud.Elasticsearch.Security;
 
 namespace Quorum.LocalCloud.Elasticsearch;
 
-/// <summary>
-/// Merges mappings, adds the fields of documents to them, and leaves out of a source what they exclude.
-/// </summary>
+/// <summary>Merges mappings, adds fields by dynamic mapping, and removes excluded fields from a document's <c>_source</c>.</summary>
 internal static partial class Mappings
 {
     private const string Properties = "properties";
@@ -17,7 +15,7 @@ internal static partial class Mappings
 
     public static JsonObject Parse(string json) => JsonNode.Parse(json)!.AsObject();
 
-    /// <summary>Lays one mapping over another, as a request does over its template.</summary>
+    /// <summary>Merges one mapping into another, in the same way that a request's mapping overrides its template's.</summary>
     public static void Overlay(JsonObject mappings, JsonNode? over)
     {
         foreach (var (key, value) in over as JsonObject ?? [])
@@ -28,7 +26,7 @@ internal static partial class Mappings
         }
     }
 
-    /// <exception cref="RestError">The change is one that an existing index does not take.</exception>
+    /// <exception cref="RestError">The mapping change is not allowed on an existing index.</exception>
     public static void RequireCompatible(JsonObject mappings, JsonObject change)
     {
         if (change["_source"] is { } source && !JsonNode.DeepEquals(source, mappings["_source"] ?? new JsonObject()))
@@ -43,8 +41,8 @@ internal static partial class Mappings
         }
     }
 
-    /// <summary>Adds the fields that the document is the first to have.</summary>
-    /// <returns>False when there is none.</returns>
+    /// <summary>Adds the document's unmapped fields to the mapping.</summary>
+    /// <returns>False if no field was added.</returns>
     public static bool Learn(JsonObject mappings, JsonObject document)
     {
         if ($"{mappings["dynamic"] ?? true}" != "true" || $"{mappings["enabled"]}" == "false") return false;
@@ -67,7 +65,7 @@ internal static partial class Mappings
         return hasLearnt;
     }
 
-    /// <summary>The source as a client gets it back; null when the index keeps none.</summary>
+    /// <summary>Returns the <c>_source</c> that a client receives, or null if the index does not store it.</summary>
     public static JsonObject? Returned(JsonObject mappings, string source, bool withVectors)
     {
         var rules = mappings["_source"];
@@ -80,7 +78,7 @@ internal static partial class Mappings
         return document;
     }
 
-    /// <param name="included">Empty for all.</param>
+    /// <param name="included">The patterns of the fields to include. An empty array includes all fields.</param>
     private static void Filter(JsonObject document, string prefix, string[] included, string[] excluded)
     {
         foreach (var (name, value) in document.ToList())

@@ -16,10 +16,10 @@ using Quorum.Models.Elasticsearch;
 namespace Quorum.LocalCloud.Elasticsearch;
 
 /// <summary>
-/// One HTTP listener per node whose port is open, on any free port of 127.0.0.1; the private network leads there from the node's address.
-/// A closed one refuses connections, as a stopped process does.
+/// Runs an HTTP listener on a free port of 127.0.0.1 for each node whose HTTP port is open. The simulated private network routes the node's
+/// address to that port. A closed listener refuses connections, like a stopped process.
 /// </summary>
-/// <param name="cannotListen">Told why, under the world's lock.</param>
+/// <param name="cannotListen">Called with the reason if a listener cannot start. It runs under the simulator's lock.</param>
 internal sealed class NodeListeners(World world, Rest rest, NodeSecurities securities, Action<ElasticsearchNode, string> cannotListen)
     : IAsyncDisposable
 {
@@ -29,7 +29,10 @@ internal sealed class NodeListeners(World world, Rest rest, NodeSecurities secur
     /// <summary><c>http.max_content_length</c>.</summary>
     private const long MaxContentLength = 100L << 20;
 
-    /// <summary>A real node compresses small answers too. Here that would only cost time.</summary>
+    /// <summary>
+    /// The size in bytes above which responses are compressed. A real node also compresses smaller responses, but that would only slow down
+    /// the simulator.
+    /// </summary>
     private const int LeastCompressed = 2048;
 
     private const int DefaultLevel = 3;
@@ -45,7 +48,7 @@ internal sealed class NodeListeners(World world, Rest rest, NodeSecurities secur
         {
             if (_open.ContainsKey(node)) return;
             var listener = _open[node] = new Listener();
-            // Asked now: a node that ends at once must not be served without its certificate.
+            // Look up the security settings now. Otherwise a node that stops immediately could be served without its certificate.
             var security = securities.Find(node);
             if (world.Options.Machine is { } machine)
             {
@@ -102,7 +105,7 @@ internal sealed class NodeListeners(World world, Rest rest, NodeSecurities secur
         }
         catch (Exception e)
         {
-            // Whatever it is: a task that goes on running without a port keeps everybody waiting.
+            // Fail the node on any exception. If its task kept running without a port, clients would keep waiting for it.
             Fail(node, e);
             return null;
         }
@@ -133,7 +136,7 @@ internal sealed class NodeListeners(World world, Rest rest, NodeSecurities secur
     {
         await listener.Port;
         if (listener.App is not { } app) return;
-        // Already cancelled: open connections are reset at once, as when the process ends.
+        // Passing a cancelled token resets open connections immediately, as if the process had exited.
         await app.StopAsync(new CancellationToken(canceled: true));
         await app.DisposeAsync();
         listener.Cut.Dispose();
@@ -150,7 +153,7 @@ internal sealed class NodeListeners(World world, Rest rest, NodeSecurities secur
 
             using var reader = new StreamReader(sent, Encoding.UTF8);
             var body = await reader.ReadToEndAsync(cancel.Token);
-            // A stalled process does not answer, but the kernel still accepts connections.
+            // A stalled process does not respond, but the kernel still accepts connections.
             while (node.Paused) await Task.Delay(PausedLook, world.Time, cancel.Token);
             var call = new RestCall(node, context.Request, body, cancel.Token);
             var reply = await rest.HandleAsync(call);
@@ -168,7 +171,7 @@ internal sealed class NodeListeners(World world, Rest rest, NodeSecurities secur
         }
         catch (Exception e)
         {
-            // A defect of this program: the client gets an ordinary error, the log gets all of it.
+            // This is a bug in the simulator. Log the full exception and return an ordinary error to the client.
             world.Log.Write($"node {node.Name}: {context.Request.Method} {context.Request.Path}: {e}");
             await WriteAsync(context, new RestReply(500, new RestError(500, "exception", $"{e.GetType().Name}: {e.Message}").Body));
         }
@@ -176,7 +179,7 @@ internal sealed class NodeListeners(World world, Rest rest, NodeSecurities secur
 
     private static readonly TimeSpan PausedLook = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>With TLS, Elasticsearch compresses only when its configuration says so.</summary>
+    /// <summary>Returns true if the node compresses responses. With TLS, compression is off unless it is explicitly enabled.</summary>
     private bool Compresses(ElasticsearchNode node) =>
         node.Start.Settings.GetValueOrDefault("http.compression") is { } given ? given == "true" : securities.Find(node) is null;
 
@@ -214,7 +217,7 @@ internal sealed class NodeListeners(World world, Rest rest, NodeSecurities secur
         public WebApplication? App { get; set; }
         public IDisposable? Route { get; set; }
 
-        /// <summary>Null when it could not start.</summary>
+        /// <summary>The listener's port, or null if the listener could not start.</summary>
         public Task<int?> Port { get; set; } = Task.FromResult<int?>(null);
 
         public async Task<Stream> DialAsync(CancellationToken cancellation) => await Port is { } port && !Cut.IsCancellationRequested

@@ -1,9 +1,12 @@
 namespace Quorum.LocalCloud.Elasticsearch;
 
-/// <summary>What Elasticsearch has and the simulator lacks, where that could be taken for something else. It is refused by name.</summary>
+/// <summary>
+/// The Elasticsearch APIs and parameters that the simulator does not implement and could mistake for something else. The simulator rejects
+/// them explicitly as not modelled.
+/// </summary>
 internal static class OtherApis
 {
-    /// <summary>A word of each stands where a route of the simulator takes any name.</summary>
+    /// <summary>Unimplemented APIs whose paths also match a simulator route, because that route has a placeholder segment.</summary>
     private static readonly Route[] Lookalikes =
     [
         Lacking("GET", "/_nodes/{node?}/hot_threads"),
@@ -19,7 +22,7 @@ internal static class OtherApis
         Lacking("POST", "/_snapshot/{repository}/_verify_integrity"),
     ];
 
-    /// <summary>Those that Elasticsearch takes on at least one of the simulator's routes.</summary>
+    /// <summary>The query parameters that Elasticsearch accepts on at least one of the simulator's routes.</summary>
     private static readonly HashSet<string> Parameters =
     [
         .. """
@@ -42,7 +45,7 @@ internal static class OtherApis
             """.Split([' ', '\r', '\n'], StringSplitOptions.RemoveEmptyEntries),
     ];
 
-    /// <summary>Whether the call is to an API that only looks like the route that would take it.</summary>
+    /// <summary>Returns true if the request matches the route but is meant for a different, unimplemented API.</summary>
     public static bool Hides(RestCall call, Route route) =>
         Array.Exists(Lookalikes, other => other.Path != route.Path && other.Fits(call));
 

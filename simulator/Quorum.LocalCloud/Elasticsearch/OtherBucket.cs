@@ -4,20 +4,23 @@ using Quorum.Models.Elasticsearch;
 
 namespace Quorum.LocalCloud.Elasticsearch;
 
-/// <summary>A bucket that no stack of this AWS has made. It has ACLs off, as S3 makes a bucket today.</summary>
-/// <param name="Policy">The bucket's policy, or an empty text.</param>
+/// <summary>An S3 bucket that was not created by a stack in the embedded AWS. ACLs are disabled, which is the S3 default.</summary>
+/// <param name="Policy">The bucket policy, or an empty string.</param>
 internal sealed record OtherBucket(string Name, string Region, string Account, string Policy)
 {
-    /// <summary>The ARN and the policy of the key that encrypts it. Null means S3's own key.</summary>
+    /// <summary>The ARN and policy of the KMS key that encrypts the bucket, or null if the bucket uses an S3 managed key.</summary>
     public (string Arn, string Policy)? Key { get; init; }
 
     private bool IsOfOtherAccount => Account != World.Account;
 
-    /// <summary>Across accounts, the role's policy and the resource's must both allow a call. Within one, a deny in either wins.</summary>
+    /// <summary>
+    /// Returns true if the role may perform the action. Cross-account access needs an allow in both the role's policy and the bucket
+    /// policy. Within one account, the role's allow is enough unless either policy denies the action.
+    /// </summary>
     public bool Allows(Role role, string action, string resource) =>
         Allows(role, Policy, action, resource, needsBoth: IsOfOtherAccount);
 
-    /// <summary>Says whether a node finds the bucket, and whether S3 and KMS take its uploads and downloads.</summary>
+    /// <summary>Returns true if a node can locate the bucket, and S3 and KMS accept the node's uploads and downloads.</summary>
     public bool Serves(Role role, SnapshotRepository repository, ElasticsearchVersion version, string nodesRegion)
     {
         var followsRedirects = version < new ElasticsearchVersion(8, 19, 0) || version is { Major: 9, Minor: 0 };

@@ -6,7 +6,7 @@ using Quorum.Models.Elasticsearch;
 
 namespace Quorum.LocalCloud.Elasticsearch;
 
-// Aliases. Each index keeps its own, and every change is checked against those of all others.
+// The alias APIs. Each index stores its own aliases, and every change is validated against the aliases of all other indices.
 public sealed partial class Rest
 {
     private const string ChangeAliases = "indices:admin/aliases", IsWriteIndex = "is_write_index";
@@ -26,7 +26,7 @@ public sealed partial class Rest
     private static List<IndexState> Behind(ClusterState? state, string alias) =>
         state?.Indices.FindAll(index => index.Outline.Aliases.ContainsKey(alias)) ?? [];
 
-    /// <summary>Whether an index, a data stream or an alias has this name.</summary>
+    /// <summary>Returns true if an index, a data stream or an alias has this name.</summary>
     private static bool IsInUse(ClusterState? state, string name) =>
         WriteIndex(state, name) is not null || Behind(state, name).Count > 0;
 
@@ -46,7 +46,7 @@ public sealed partial class Rest
                 + "write index");
     }
 
-    /// <summary>Filters and routings of aliases are kept, but a call that they would change is refused.</summary>
+    /// <summary>Rejects a request that uses an alias with a filter or routing. The simulator stores both but applies neither.</summary>
     private static void RequirePlainAlias(RestCall call, ClusterState state, string name)
     {
         string[] changing = ["filter", "index_routing", "search_routing"];
@@ -61,7 +61,7 @@ public sealed partial class Rest
         .Where(index => StreamOf(index) is null)
         .ToDictionary(index => index.Name, index => new { aliases = AliasesOf(index) });
 
-    /// <summary>An alias as it is kept: <c>routing</c> stands for both kinds of routing.</summary>
+    /// <summary>Returns the JSON to store for an alias. <c>routing</c> sets both the index routing and the search routing.</summary>
     private static string AliasText(JsonNode? given)
     {
         var alias = new JsonObject();
@@ -84,8 +84,8 @@ public sealed partial class Rest
             $"Invalid alias name [{alias}]: an index or data stream exists with the same name as the alias");
     }
 
-    /// <param name="changed">The indices that will be new or different, by name.</param>
-    /// <exception cref="RestError">The aliases would not fit together afterwards.</exception>
+    /// <param name="changed">The indices to be created or changed, by name.</param>
+    /// <exception cref="RestError">The change would result in conflicting aliases.</exception>
     private static void RequireFittingAliases(ClusterState state, Dictionary<string, IndexOutline> changed)
     {
         var all = changed
@@ -129,7 +129,7 @@ public sealed partial class Rest
     private static RestError MissingAliases(IEnumerable<string> names) =>
         new(404, "aliases_not_found_exception", $"aliases [{string.Join(", ", names)}] missing");
 
-    /// <returns>The aliases that were to be removed, and that none of the indices has.</returns>
+    /// <returns>The aliases that could not be removed because none of the indices has them.</returns>
     private static List<string> ApplyAliasAction(
         RestCall call, ClusterState state, JsonNode? action, Dictionary<string, IndexOutline> changed)
     {
@@ -173,7 +173,10 @@ public sealed partial class Rest
             $"The provided expression [{name}] matches an alias, specify the corresponding concrete indices instead.");
     }
 
-    /// <summary>An alias that names its write index stays on the old one for reading. Any other moves.</summary>
+    /// <summary>
+    /// Rolls over an alias. If the alias sets <c>is_write_index</c>, it also stays on the old index for reads. Otherwise it moves to the
+    /// new index.
+    /// </summary>
     private UpdateOutcome RollAliasOver(RestCall call, ClusterState state, string alias)
     {
         var old = WriteIndexOfAlias(state, alias);

@@ -5,7 +5,7 @@ using Quorum.Models.Elasticsearch;
 
 namespace Quorum.LocalCloud.Elasticsearch;
 
-// API keys. Invalidated and expired ones stay listed: a real cluster sweeps them only after a week.
+// The API key endpoints. Invalidated and expired keys are still listed, because a real cluster deletes them only after a week.
 public sealed partial class Rest
 {
     private const string ApiKeyPath = "/_security/api_key";
@@ -167,7 +167,7 @@ public sealed partial class Rest
         ? SecurityMetadata(body)
         : throw RestError.Parse("[api_key_request] metadata doesn't support values of this type");
 
-    /// <returns>Null when the request has none.</returns>
+    /// <returns>Null if the request has no role descriptors.</returns>
     private static Dictionary<string, StoredRole>? Descriptors(RestCall call, JsonObject body)
     {
         if (body["role_descriptors"] is null) return null;
@@ -177,7 +177,7 @@ public sealed partial class Rest
         return given.ToDictionary(role => role.Key, role => ReadRole(call, role.Key, role.Value as JsonObject ?? throw unreadable));
     }
 
-    // Two keys of one user do not see each other's scrolls.
+    // An API key cannot access another key's scrolls, even if both keys belong to the same user.
     private static string? ScrollOwner(RestCall call) => call.Caller?.Key?.Id ?? call.Caller?.Name;
 
     private static bool GrantsAnything(StoredRole role) =>

@@ -2,7 +2,8 @@ using Quorum.Models.Elasticsearch;
 
 namespace Quorum.LocalCloud.Elasticsearch;
 
-// A restore keeps a setting that the nodes do not know under another name. The index then takes no change that leaves it there.
+// Archived index settings. A restore adds the prefix "archived." to settings that the nodes do not recognize. The index then rejects every
+// settings update that does not remove the archived settings.
 public sealed partial class Rest
 {
     private const string ArchivedPrefix = "archived.";
@@ -15,8 +16,8 @@ public sealed partial class Rest
         return stays ? key : ArchivedPrefix + key;
     }
 
-    /// <summary>Takes the removals of archived settings out of a request's changes.</summary>
-    /// <returns>Their names, which may have wildcards.</returns>
+    /// <summary>Extracts the entries that delete archived settings from a settings update.</summary>
+    /// <returns>The names of the settings to delete, which can contain wildcards.</returns>
     private static List<string> TakeArchivedRemovals(Dictionary<string, string?> changes)
     {
         const string added = "index.";

@@ -5,7 +5,7 @@ using Quorum.Models.Elasticsearch;
 
 namespace Quorum.LocalCloud.Elasticsearch;
 
-// Data streams. A stream is its backing indices, whose names say which stream and generation they are.
+// The data stream APIs. A stream is stored only as its backing indices, whose names contain the stream name and generation.
 public sealed partial class Rest
 {
     private const string Timestamp = "@timestamp";
@@ -20,7 +20,7 @@ public sealed partial class Rest
         new("POST", "/{index}/_rollover", "indices:admin/rollover", RollOverAsync, "timeout"),
     ];
 
-    /// <summary>Null for an index that backs none.</summary>
+    /// <summary>Returns the name of the index's data stream, or null if the index is not a backing index.</summary>
     internal static string? StreamOf(IndexState index) => index.Outline.IsOutsideStream ? null : StreamOf(index.Name);
 
     internal static string? StreamOf(string index) =>
@@ -29,7 +29,7 @@ public sealed partial class Rest
     private static int Generation(IndexState backing) =>
         int.Parse(BackingIndex().Match(backing.Name).Groups["generation"].Value, CultureInfo.InvariantCulture);
 
-    /// <summary>The index of this name, or the newest one of this stream.</summary>
+    /// <summary>Returns the index with this name. For the name of a data stream, returns the newest backing index.</summary>
     private static IndexState? WriteIndex(ClusterState? state, string name) =>
         state?.Index(name) ?? state?.Indices.Where(index => StreamOf(index) == name).MaxBy(Generation);
 
@@ -98,7 +98,7 @@ public sealed partial class Rest
         var outline =
             NewOutline(state, stream, JsonNode.Parse(TimestampMapping)) with { Aliases = IndexOutline.None.Aliases };
 
-        // A stream keeps the lifecycle with which it began, whatever its template says later.
+        // A data stream keeps the lifecycle that it was created with, even if its template changes later.
         if (newest is not null) outline = outline with { StreamLifecycle = newest.Outline.StreamLifecycle };
         return CreateIndex(
             call, $".ds-{stream}-{world.UtcNow.UtcDateTime:yyyy'.'MM'.'dd}-{generation:D6}", settings, outline);
@@ -139,7 +139,7 @@ public sealed partial class Rest
         IndexState Target(ClusterState state) => WriteIndex(state, name) ?? WriteIndexOfAlias(state, name);
     }
 
-    /// <summary>A write to a stream goes to its newest index. Any other stays as it is.</summary>
+    /// <summary>Redirects a data stream write to the newest backing index. Writes to regular indices are returned unchanged.</summary>
     private static Write IntoStream(ClusterState? state, Write write)
     {
         if (WriteIndex(state, write.Index) is not { } index) return write;
@@ -150,7 +150,7 @@ public sealed partial class Rest
                 : write;
         if (write.Operation != WriteOperation.Create)
             throw RestError.Argument("only write ops with an op_type of create are allowed in data streams");
-        // A pipeline may add the field, and none runs here.
+        // Do not require @timestamp if an ingest pipeline could add it, because the simulator does not run pipelines.
         var hasPipeline = index.Settings.Keys.Any(setting => setting.EndsWith("_pipeline", StringComparison.Ordinal))
             || index.Settings.GetValueOrDefault("index.lifecycle.name") == "logs";
         return hasPipeline || JsonNode.Parse(write.Source)![Timestamp] is not null

@@ -4,7 +4,7 @@ using static Quorum.LocalCloud.Elasticsearch.Definitions;
 
 namespace Quorum.LocalCloud.Elasticsearch;
 
-// Templates, lifecycle policies and ingest pipelines. They are checked and kept; only a template's settings take effect.
+// The APIs for templates, lifecycle policies and ingest pipelines. All are validated and stored, but only templates take effect.
 public sealed partial class Rest
 {
     private Route[] DefinitionRoutes =>
