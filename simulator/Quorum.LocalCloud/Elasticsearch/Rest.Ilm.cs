@@ -3,7 +3,7 @@ using Quorum.Models.Elasticsearch;
 
 namespace Quorum.LocalCloud.Elasticsearch;
 
-// The lifecycle step of each index. Simulated nodes run no policy: an index stays at its start, or where _ilm/move has put it.
+// The ILM step of each index. Simulated nodes do not run policies, so an index stays at its first step unless _ilm/move moves it.
 public sealed partial class Rest
 {
     private const string PolicySetting = "index.lifecycle.name";

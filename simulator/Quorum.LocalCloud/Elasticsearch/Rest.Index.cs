@@ -28,14 +28,14 @@ public sealed partial class Rest
         "index.blocks.write",
         "index.blocks.read_only_allow_delete",
         "index.hidden",
-        // They only name a policy or a pipeline, of which none runs here.
+        // These settings only refer to a policy or a pipeline. Simulated nodes run neither.
         "index.lifecycle.*", "index.default_pipeline", "index.final_pipeline",
     ];
 
     private static bool Matches(IEnumerable<string> patterns, string name) =>
         patterns.Any(pattern => pattern == "_all" || FileSystemName.MatchesSimpleExpression(pattern, name, ignoreCase: false));
 
-    /// <summary>The indices of these names, which may have <c>*</c>; null: all.</summary>
+    /// <summary>Returns the indices that match the comma-separated names, which may contain <c>*</c>. Null selects all indices.</summary>
     private static IEnumerable<IndexState> Find(ClusterState state, string? names, bool ignoresMissing = false)
     {
         var wanted = names?.Split(',') ?? ["*"];
@@ -46,7 +46,7 @@ public sealed partial class Rest
             IsChosen(wanted, [index.Name, StreamOf(index), .. index.Outline.Aliases.Keys]));
     }
 
-    /// <summary>The indices that the call's path means.</summary>
+    /// <summary>Returns the indices that the request's path selects.</summary>
     private static IEnumerable<IndexState> Find(ClusterState state, RestCall call)
     {
         var choice = new IndexChoice(call, call.Route!);
@@ -60,11 +60,11 @@ public sealed partial class Rest
 
     private static IEnumerable<ShardCopy> Copies(ClusterState state, RestCall call) => Copies(Find(state, call));
 
-    /// <summary>Their copies by shard, the primary first.</summary>
+    /// <summary>Returns the shard copies of the indices, ordered by shard, with each primary before its replicas.</summary>
     private static IEnumerable<ShardCopy> Copies(IEnumerable<IndexState> indices) =>
         indices.SelectMany(index => index.Shards).SelectMany(shard => shard.Copies.OrderBy(copy => copy.Primary ? 0 : 1));
 
-    /// <summary>Only a name can be missing. A wildcard that finds nothing is answered with 200.</summary>
+    /// <summary>Responds with 404 only if an explicitly named index is missing. A wildcard that matches nothing gets 200.</summary>
     private static RestReply Exists(RestCall call, ClusterState state)
     {
         var isMissing = new IndexChoice(call, call.Route!).Named.Any(name => !IsInUse(state, name));
@@ -136,7 +136,7 @@ public sealed partial class Rest
         return made is null ? UpdateOutcome.NoMaster : UpdateOutcome.Done;
     }
 
-    /// <summary>The checked settings of a new index or a template, by their full names.</summary>
+    /// <summary>Validates the settings of a new index or template, and returns them keyed by their full names.</summary>
     internal static Dictionary<string, string> NewIndexSettings(RestCall call, JsonNode? given)
     {
         var settings = IndexChanges(given).Where(each => each.Value is not null).ToDictionary(each => each.Key, each => each.Value!);
@@ -181,7 +181,7 @@ public sealed partial class Rest
     private static bool IsUnknownSetting(RestCall call, string key)
     {
         var (major, minor) = (call.Node.Version.Major, call.Node.Version.Minor);
-        // A version without a list of its own may have more settings.
+        // If we have no list of settings for this exact version, an unlisted setting may still be valid.
         var knowsAll = KnownSettings.For(major, minor).Version == new Version(major, minor);
         return knowsAll ? !Vocabulary.IndexSettings.Has(key) : Vocabulary.IndexSettings.Meant(key) is not null;
     }
@@ -201,7 +201,7 @@ public sealed partial class Rest
     {
         var valid = value is null || key switch
         {
-            // The frozen tier takes partially mounted indices only.
+            // The frozen tier accepts only partially mounted indices.
             IndexState.TierSetting => value.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
                 .All(tier => tier is "data_content" or "data_hot" or "data_warm" or "data_cold"),
             IndexState.MostPerNodeSetting => int.TryParse(value, CultureInfo.InvariantCulture, out var most) && most >= -1,
@@ -236,7 +236,7 @@ public sealed partial class Rest
     {
         var all = new SortedDictionary<string, string>(index.Settings, StringComparer.Ordinal)
         {
-            // A restored index keeps an earlier date.
+            // A restored index keeps its original creation date.
             [CreationDate] = index.Settings.GetValueOrDefault(CreationDate) ?? $"{Millis(index.CreatedAt)}",
             ["index.number_of_replicas"] = $"{index.Replicas}",
             ["index.number_of_shards"] = $"{index.Shards.Length}",
@@ -288,7 +288,7 @@ public sealed partial class Rest
             });
     }
 
-    /// <summary>Like a write, a flush waits a minute for each primary that is missing.</summary>
+    /// <summary>Flushes the indices. Like a write, a flush waits up to a minute for unavailable primary shards.</summary>
     private async Task<RestReply> FlushAsync(RestCall call)
     {
         await UntilAsync(
@@ -308,7 +308,7 @@ public sealed partial class Rest
         return new { _shards = new { total = copies.Length, successful = reached.Length, failed = 0 } };
     }
 
-    // What the Upgrade Assistant asks: does everything here survive the next major version?
+    // Lists the indices that the next major version does not support. The Upgrade Assistant uses this API.
     private static object Deprecations(RestCall call, ClusterState state)
     {
         var next = call.Node.Version.Major + 1;

@@ -1,6 +1,6 @@
 namespace Quorum.LocalCloud.Elasticsearch;
 
-// _license and _xpack, which clients ask when they connect. A new cluster gives itself a Basic licence that never expires.
+// The _license and _xpack APIs, which clients call when they connect. A new cluster has a Basic licence that never expires.
 public sealed partial class Rest
 {
     private const string Basic = "basic";

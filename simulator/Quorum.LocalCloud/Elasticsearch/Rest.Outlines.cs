@@ -3,7 +3,7 @@ using Quorum.Models.Elasticsearch;
 
 namespace Quorum.LocalCloud.Elasticsearch;
 
-// Whole indices: their mappings, closing and opening them, and where their copies lie.
+// The APIs that get, close and open an index, read and update its mappings, and list its shard stores.
 public sealed partial class Rest
 {
     private const string Waiting = "wait_for_active_shards timeout";
@@ -63,7 +63,7 @@ public sealed partial class Rest
         model.PutOutlines(call.Node, new Dictionary<string, IndexOutline> { [index.Name] = learnt });
     }
 
-    /// <summary>The mappings and aliases of a new index: those of its template, and over them the request's.</summary>
+    /// <summary>Returns the mappings and aliases of a new index. Values in the request override values in the template.</summary>
     /// <param name="matched">The name that the template must match: the index's, or its data stream's.</param>
     private static IndexOutline NewOutline(ClusterState state, string matched, JsonNode? request)
     {
@@ -111,7 +111,7 @@ public sealed partial class Rest
         return RestReply.Of(new { acknowledged = true, shards_acknowledged = await HavePrimariesAsync(call, opened) });
     }
 
-    /// <returns>The indices that were in the other state.</returns>
+    /// <returns>The indices that this request actually opened or closed.</returns>
     private async Task<List<IndexState>> SetClosedAsync(RestCall call, bool isClosed)
     {
         RefuseWildcards(call);
@@ -129,7 +129,10 @@ public sealed partial class Rest
         return changed;
     }
 
-    /// <summary>For a red index this takes the call's whole time, unless it asks for no active shard.</summary>
+    /// <summary>
+    /// Waits until all primary shards are active. For a red index, the wait lasts until the request times out, unless the request sets
+    /// <c>wait_for_active_shards=0</c>.
+    /// </summary>
     private async Task<bool> HavePrimariesAsync(RestCall call, List<IndexState> indices)
     {
         if (WaitFor(call) == 0) return true;

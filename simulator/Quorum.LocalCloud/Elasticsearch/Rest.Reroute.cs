@@ -3,13 +3,13 @@ using Quorum.Models.Elasticsearch;
 
 namespace Quorum.LocalCloud.Elasticsearch;
 
-// The commands of a reroute: giving up a lost shard, taking its outdated copy, stopping a replica, and moving a copy.
+// The _cluster/reroute commands: allocate an empty primary, allocate a stale primary, cancel an allocation, and move a shard copy.
 public sealed partial class Rest
 {
     private const string EmptyPrimary = "allocate_empty_primary", StalePrimary = "allocate_stale_primary";
     private const string CancelCopy = "cancel", MoveCopy = "move";
 
-    /// <summary>All commands are checked before the first is carried out.</summary>
+    /// <summary>Validates all reroute commands first, and then runs them.</summary>
     private UpdateOutcome RunCommands(RestCall call, ClusterState state)
     {
         var commands = call.Json("commands")["commands"] as JsonArray ?? throw RestError.NotModelled(call);
@@ -38,7 +38,7 @@ public sealed partial class Rest
         if ($"{command["accept_data_loss"]}" != "true")
             throw RestError.Argument($"[{kind}] a new primary for {shard} loses data, and needs accept_data_loss");
 
-        // The master chooses the node itself. A real one begins on the named node, and may move the shard later.
+        // The simulated master chooses the node itself. A real master allocates the shard to the requested node, and may move it later.
         if (kind == EmptyPrimary) return () => model.GiveUp(call.Node, shard);
 
         var stored = node.Volume.Find(index.Uuid, shard.Number) ?? throw RestError.Argument(

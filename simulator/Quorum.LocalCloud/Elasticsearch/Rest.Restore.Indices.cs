@@ -5,20 +5,21 @@ using Quorum.Models.Elasticsearch;
 
 namespace Quorum.LocalCloud.Elasticsearch;
 
-// Which indices a restore takes from a snapshot, and what they are afterwards.
+// Selects the indices to restore from a snapshot, and determines their names, settings and aliases after the restore.
 public sealed partial class Rest
 {
     private const string BackingPrefix = ".ds-", ReplicasSetting = "index.number_of_replicas";
 
-    /// <summary>Renames of a restore are the caller's expressions; one that runs away is given up.</summary>
+    /// <summary>The time limit for evaluating <c>rename_pattern</c>, a regular expression that the caller supplies.</summary>
     private static readonly TimeSpan RenameLimit = TimeSpan.FromSeconds(1);
 
-    /// <summary>A restore can neither change nor drop these.</summary>
+    /// <summary>The index settings that a restore can neither change nor remove.</summary>
     private static readonly string[] FixedSettings =
         ["index.number_of_shards", "index.uuid", "index.history.uuid", CreationDate, IndexState.CreatedSetting];
 
     /// <summary>
-    /// Whether names and wildcards mean any of these names. After a wildcard, <c>-name</c> takes out again.
+    /// Returns whether the terms of an index expression select any of the names. A <c>-name</c> term excludes a name that an earlier
+    /// wildcard matched.
     /// </summary>
     private static bool IsChosen(string[] terms, params string?[] names)
     {
@@ -33,11 +34,14 @@ public sealed partial class Rest
 
     private static bool IsName(string term) => term != "_all" && !term.Contains('*') && !term.StartsWith('-');
 
-    /// <summary>The data streams that a snapshot holds as such. One of an earlier version did not note them.</summary>
+    /// <summary>
+    /// Returns the data streams in a snapshot. Earlier simulator versions did not record data streams, so for their snapshots the list is
+    /// derived from the index names.
+    /// </summary>
     private static IReadOnlyList<string> StreamsOf(Snapshot snapshot, SnapshotState kept) =>
         kept.Streams ?? [.. snapshot.Indices.Select(StreamOf).OfType<string>().Distinct()];
 
-    /// <summary>The ordinary indices that the request means, as they will be in the cluster.</summary>
+    /// <summary>Returns the non-system indices that the request selects, with the names and settings they get when restored.</summary>
     private List<SnapshotIndex> IndicesToRestore(
         RestCall call, ClusterState state, JsonObject json, IReadOnlyList<SnapshotIndex> content, SnapshotState kept)
     {
@@ -109,7 +113,9 @@ public sealed partial class Rest
         return index with { Replicas = TakeCounts(settings).Replicas, Settings = settings };
     }
 
-    /// <summary>A closed index is replaced in place: it keeps its id, and gets a new history.</summary>
+    /// <summary>
+    /// Creates a restored index. A closed index with the same name is replaced in place: it keeps its UUID and gets a new history UUID.
+    /// </summary>
     private bool Create(ElasticsearchNode master, SnapshotIndex index, string snapshot, long startedMillis)
     {
         var settings = index.Settings.ToDictionary();

@@ -4,7 +4,7 @@ using Quorum.Models.Elasticsearch;
 
 namespace Quorum.LocalCloud.Elasticsearch;
 
-// Restoring and mounting. All is checked before anything is changed.
+// Restores and mounts snapshots. A request is fully validated before anything is changed.
 public sealed partial class Rest
 {
     /// <summary>The master that last restored a global state.</summary>
@@ -57,7 +57,8 @@ public sealed partial class Rest
         return RestoreAsync(call, json, index => index);
     }
 
-    // Stricter than the real one: a mounted shard waits for its node, and is not read from the repository a second time.
+    // The simulator is stricter than Elasticsearch here. If the node of a mounted shard goes down, the shard waits for that node instead of
+    // being recovered from the repository.
     private Task<RestReply> MountAsync(RestCall call)
     {
         var json = call.Json("index", "renamed_index");
@@ -122,7 +123,7 @@ public sealed partial class Rest
             ?? throw RestError.NoMaster();
     }
 
-    // Unless features are named, all of them come with the global state.
+    // Unless the request lists feature states, restoring the global state also restores all feature states.
     private static (SnapshotState State, string[] Features) AskedOf(Snapshot snapshot, SnapshotState kept, RestCall call, JsonObject json)
     {
         var (global, named) = ((bool?)json["include_global_state"] == true, Names(json["feature_states"]) ?? "");

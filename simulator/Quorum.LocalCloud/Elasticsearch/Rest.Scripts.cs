@@ -3,7 +3,7 @@ using Quorum.Models.Elasticsearch;
 
 namespace Quorum.LocalCloud.Elasticsearch;
 
-// Stored scripts and search templates are checked and kept, and never run. _cluster/state lists them.
+// Simulated nodes validate and store scripts and search templates, but never run them. _cluster/state lists them.
 public sealed partial class Rest
 {
     private Route[] ScriptRoutes =>

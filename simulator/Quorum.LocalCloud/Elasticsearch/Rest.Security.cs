@@ -5,7 +5,7 @@ using Quorum.Models.Elasticsearch;
 
 namespace Quorum.LocalCloud.Elasticsearch;
 
-// Users and roles. On a node without security these calls do not exist.
+// The user and role APIs. They do not exist on a node that has security disabled.
 public sealed partial class Rest
 {
     private static IEnumerable<string> ReservedUsers => SecurityDocuments.BuiltInUsers.Keys;
@@ -78,7 +78,7 @@ public sealed partial class Rest
         remote_cluster = role.RemoteCluster,
     };
 
-    /// <summary>Those that the path names, or all.</summary>
+    /// <summary>Returns the users or roles that the request's path specifies, or all of them if the path has no name.</summary>
     private static RestReply SecurityListing(
         RestCall call, ClusterState state, string prefix, IEnumerable<string> reserved, Func<string, object?> show)
     {
@@ -146,7 +146,7 @@ public sealed partial class Rest
         return PutAsync(call, SecurityDocuments.RoleId(call["name"]!), _ => role, known => new { role = new { created = !known } });
     }
 
-    /// <summary>A role of the cluster, or one of an API key.</summary>
+    /// <summary>Parses and validates a role, or a role descriptor of an API key.</summary>
     private static StoredRole ReadRole(RestCall call, string name, JsonObject body)
     {
         string[] onlyKept = ["global", "remote_indices", "remote_cluster"];
@@ -187,7 +187,10 @@ public sealed partial class Rest
         return PutAsync(call, SecurityDocuments.RoleId(name), _ => null, known => RestReply.Of(new { found = known }, known ? 200 : 404));
     }
 
-    /// <summary>A real cluster always has the index, so "no such index" would mislead.</summary>
+    /// <summary>
+    /// Rejects a request for the security index as not modelled if the simulated cluster lacks that index. A real cluster always has the
+    /// index, so "no such index" would be misleading.
+    /// </summary>
     private void RefuseMissingSecurityIndex(RestCall call)
     {
         var named = call["index"]?.Split(',').FirstOrDefault(name => name is SecurityDocuments.Index or ".security");
@@ -213,8 +216,8 @@ public sealed partial class Rest
     private static string[] Texts(JsonNode? list) =>
         list is JsonValue ? [$"{list}"] : [.. (list as JsonArray ?? []).Select(text => $"{text}")];
 
-    /// <param name="document">Null: it is removed.</param>
-    /// <param name="answer">Is told whether there was one of this id.</param>
+    /// <param name="document">Returns the document to store, or null to delete the document.</param>
+    /// <param name="answer">Builds the response. Its argument is true if a document with this id already existed.</param>
     private Task<RestReply> PutAsync(RestCall call, string id, Func<ClusterState, object?> document, Func<bool, object> answer)
     {
         var known = false;

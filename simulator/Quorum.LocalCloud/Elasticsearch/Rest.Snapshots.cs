@@ -13,10 +13,13 @@ public sealed partial class Rest
     private const int MostMetadataBytes = 1024, PlaceDigits = 15;
     private static readonly ElasticsearchVersion FirstWithoutIndexNames = new(8, 3, 0);
 
-    /// <summary>The features that have a state here.</summary>
+    /// <summary>The features whose state a simulated snapshot can contain.</summary>
     private const string SecurityFeature = "security", KibanaFeature = "kibana";
 
-    /// <summary>The most objects that one listing has read. A real node reads one for each snapshot, whatever the page's size.</summary>
+    /// <summary>
+    /// The largest number of snapshots that a single list request has read. A real node reads one repository object for each matching
+    /// snapshot, regardless of the page size.
+    /// </summary>
     internal int MostSnapshotsRead { get; set; }
 
     private static IEnumerable<SnapshotRepository> FindRepositories(RestCall call, ClusterState state) =>
@@ -67,16 +70,16 @@ public sealed partial class Rest
                 409, "repository_conflict_exception", "trying to modify or unregister repository that is currently used")
             : model.DeleteRepository(call.Node, call["repository"]!);
 
-    // Another cluster writes to a read-only repository, so it is read anew each time.
+    // A read-only repository is read again for every request, because another cluster writes to it.
     private List<Snapshot> SnapshotsOf(ClusterState state, SnapshotRepository repository) => !repository.IsReadOnly()
         ? repository.Snapshots
         : files.Find(state.Master!, repository)
             ?? throw new RestError(500, "repository_exception", $"[{repository.Name}] Could not determine repository generation");
 
-    /// <summary>The snapshots that the path names, each with its repository.</summary>
+    /// <summary>Returns the snapshots that the request's path specifies, each with its repository.</summary>
     private IEnumerable<(SnapshotRepository Repository, Snapshot Snapshot)> FindSnapshots(RestCall call, ClusterState state)
     {
-        // Without a name: what is under way.
+        // A request without a snapshot name selects the snapshots that are in progress.
         var name = call["snapshot"] ?? "_current";
         var found = FindRepositories(call, state)
             .Where(repository => name != "_current" || !repository.IsReadOnly())
@@ -95,7 +98,7 @@ public sealed partial class Rest
             throw RestError.Argument($"request [{call.Path}] contains unrecognized parameter: [index_names]");
         if (call.Query("sort") is not (null or "start_time")) throw RestError.NotModelled(call, $"sort={call.Query("sort")}");
 
-        // The place in the order is also the token of the next page, so a page follows on even if its last snapshot is deleted.
+        // The token for the next page is the sort key of this page's last snapshot, so paging works even if that snapshot is deleted.
         var isDescending = call.Query("order") == "desc";
         var placed = FindSnapshots(call, state).Select(each => (each.Repository, each.Snapshot, Place: PlaceOf(each)));
         var found = placed.OrderBy(each => each.Place, StringComparer.Ordinal).ToList();
@@ -131,7 +134,8 @@ public sealed partial class Rest
         var failures = kept.Lacking.SelectMany(each => each.Value, (each, shard) => new { index = each.Key, shard_id = shard }).ToList();
         var failed = failures.Count;
 
-        // The model's clock begins anew with each process, so only its differences hold for an older snapshot.
+        // The model's clock restarts with each process. For a snapshot from an earlier process, its start and end times on that clock are
+        // only good for calculating the duration.
         var duration = (long)((ended ?? snapshot.StartedAt) - snapshot.StartedAt).TotalMilliseconds;
         return new
         {
@@ -166,7 +170,7 @@ public sealed partial class Rest
         return metadata;
     }
 
-    /// <summary>The indices of each feature state.</summary>
+    /// <summary>Returns the indices of each feature state in the snapshot.</summary>
     private static ILookup<string, string> Features(Snapshot snapshot, SnapshotState kept) =>
         snapshot.Indices.Where(IsOfKibana)
             .Concat(kept.Security is null ? [] : [SecurityDocuments.Index])
@@ -177,7 +181,9 @@ public sealed partial class Rest
     private object SnapshotStatus(RestCall call, ClusterState state) =>
         new { snapshots = FindSnapshots(call, state).Select(each => StatusOf(state, each.Repository, each.Snapshot)) };
 
-    /// <summary>Only a running snapshot has its bytes and its shards here.</summary>
+    /// <summary>
+    /// Returns the status of a snapshot. The simulator reports sizes and per-shard details only while the snapshot is running.
+    /// </summary>
     private object StatusOf(ClusterState state, SnapshotRepository repository, Snapshot snapshot)
     {
         var shards = state.ShardSnapshots.FindAll(each => each.Snapshot == snapshot);
@@ -241,7 +247,10 @@ public sealed partial class Rest
             ?? throw RestError.NoMaster();
     }
 
-    /// <summary>Takes one of what is there now; its files are written before anybody is told. Null without a master.</summary>
+    /// <summary>
+    /// Takes a snapshot of the current data, and writes its files before any client can see the snapshot. Returns null if the cluster has
+    /// no master.
+    /// </summary>
     internal static Snapshot? Take(
         ClusterModel model,
         SnapshotFiles files,
@@ -285,11 +294,14 @@ public sealed partial class Rest
         });
         return started;
 
-        // Unless features are named, all of them come with the global state.
+        // Unless the request lists feature states, a snapshot that includes the global state also includes all feature states.
         bool Saves(string feature) => features?.Contains(feature) ?? withGlobal;
     }
 
-    /// <summary>Every snapshot here copies all its bytes, and takes time for that only in a repository with a limit of its own.</summary>
+    /// <summary>
+    /// Returns how long a snapshot takes. Simulated snapshots are never incremental, and their size affects the duration only if the
+    /// repository sets <c>max_snapshot_bytes_per_sec</c>.
+    /// </summary>
     private static TimeSpan DurationOf(SnapshotRepository repository, List<IndexState> indices)
     {
         var rate = ByteRate.Parse(repository.Settings.GetValueOrDefault("max_snapshot_bytes_per_sec"));
@@ -309,6 +321,6 @@ public sealed partial class Rest
         return UpdateOutcome.Done;
     }
 
-    // "a,b" or ["a","b"].
+    // Accepts both forms of a list of names: "a,b" and ["a","b"].
     private static string? Names(JsonNode? names) => names is JsonArray list ? string.Join(',', list) : names?.ToString();
 }

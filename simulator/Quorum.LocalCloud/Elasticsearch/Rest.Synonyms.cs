@@ -4,7 +4,8 @@ using Quorum.Models.Elasticsearch;
 
 namespace Quorum.LocalCloud.Elasticsearch;
 
-// Synonym sets are checked and kept, and no search uses them. They are in the cluster's state, where a real node has a system index.
+// Simulated nodes validate and store synonym sets, but searches do not use them. The sets are stored in the cluster state, whereas a real
+// node uses a system index.
 public sealed partial class Rest
 {
     private const int MostSynonyms = 10_000, SynonymsOnAPage = 10;

@@ -3,7 +3,7 @@ using Quorum.Models.Elasticsearch;
 
 namespace Quorum.LocalCloud.Elasticsearch;
 
-// Of all tasks, only the writes that wait for a shard are modelled.
+// The _tasks API. The only tasks that are modelled are writes that wait for a shard.
 public sealed partial class Rest
 {
     private const string ShardWrite = $"{Bulk}[s]";
@@ -11,7 +11,7 @@ public sealed partial class Rest
     private readonly ConcurrentDictionary<long, WriteTask> _writeTasks = new();
     private long _lastTask;
 
-    /// <param name="Shard">Returns null until the write has been tried.</param>
+    /// <param name="Shard">Returns the shard that the write goes to, or null before the first attempt to write.</param>
     private sealed record WriteTask(ElasticsearchNode Node, DateTimeOffset Began, Func<ShardGroup?> Shard);
 
     private async Task<T> AsTaskAsync<T>(RestCall call, Func<ShardGroup?> shard, Task<T> writing)

@@ -5,7 +5,7 @@ using Quorum.Models.Elasticsearch;
 
 namespace Quorum.LocalCloud.Elasticsearch;
 
-// What Elasticsearch accepts as the name, the password and the other fields of a user or a role.
+// Validates the name, password and other fields of a user or role, as Elasticsearch does.
 public sealed partial class Rest
 {
     private const int MinPassword = 6, MaxSecurityName = 507;
@@ -36,7 +36,7 @@ public sealed partial class Rest
         }
     }
 
-    /// <returns>Null when the body has none.</returns>
+    /// <returns>The password, or null if the request body has no password.</returns>
     private static string? Password(JsonObject body)
     {
         RequireKind(body, "password", "string", JsonValueKind.String);
@@ -65,7 +65,10 @@ public sealed partial class Rest
             throw RestError.Parse($"expected field [{field}] to be of type {type}");
     }
 
-    /// <summary>An empty query and a grant of all fields limit nothing.</summary>
+    /// <summary>
+    /// Returns whether the index privileges use document- or field-level security, which needs a paid licence. An empty query or a grant of
+    /// all fields does not count, because it restricts nothing.
+    /// </summary>
     private static bool NeedsLicence(JsonNode? rights)
     {
         if ($"{rights!["query"]}".Length > 0) return true;

@@ -71,7 +71,7 @@ public sealed class SimulatedNodes : ITaskRuntime, IAsyncDisposable
         if (master?.Cluster?.Index(SecurityDocuments.Index) is not null) return;
 
         if (master is null || Model.CreateIndex(master, SecurityDocuments.Index, 1, 0, new Dictionary<string, string>()) is null)
-            throw new RefusedException("No simulated node is the master, so the security index cannot be made.");
+            throw new RefusedException("The security index cannot be created, because the simulated cluster has no master.");
     });
 
     /// <summary>The node's readiness port is this one, and open: it has a master, and nobody has announced its end.</summary>

@@ -7,12 +7,12 @@ using Quorum.Models.Elasticsearch;
 namespace Quorum.LocalCloud.Elasticsearch;
 
 /// <summary>
-/// Plays the timer of the slots' instances (report.sh), which has a period of five minutes there: alarms that look back an
-/// hour look back 36 seconds here.
+/// Simulates the timer that publishes metrics from each slot's instance (report.sh). The timer fires every 3 seconds instead of every 5
+/// minutes, so an alarm that evaluates one hour on AWS evaluates 36 seconds in the simulator.
 /// </summary>
 internal sealed class SlotTimer(World world, SimulatedNodes nodes)
 {
-    /// <summary>A new instance's: images take no room here, and no load is simulated.</summary>
+    /// <summary>Fixed metric values that are typical of a new instance. Neither load nor the disk usage of images is simulated.</summary>
     private const int RootDiskPercent = 15, BorrowedCredits = 10, ProcessorPercent = 5;
 
     private const int RealPeriodSeconds = 300, VeryOld = 99_999;
@@ -20,12 +20,13 @@ internal sealed class SlotTimer(World world, SimulatedNodes nodes)
 
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(3);
 
-    /// <summary>Elections that were told, by cluster.</summary>
+    /// <summary>The number of master elections already reported, by cluster UUID.</summary>
     private readonly Dictionary<string, int> _elections = new(StringComparer.Ordinal);
 
     public void Start() => world.Queue.After(Period, () =>
     {
-        // Nothing measures containers. Their alarms stay without data, and do not call healthy nodes silent.
+        // No metrics are published when the nodes run as containers. The alarms then stay without data, instead of reporting healthy nodes
+        // as unresponsive.
         if (world.Find<Models.Ecs.ITaskRuntime>() is { } runtime && runtime != nodes) return;
         var inventory = world.Get<Inventory>();
         foreach (var volume in inventory.Volumes) nodes.GrowFileSystem(volume);
@@ -98,8 +99,11 @@ internal sealed class SlotTimer(World world, SimulatedNodes nodes)
         return world.Get<SlotBoot>().IsFailing(instance) || world.Get<Troubles>().Impaired.Contains(volume?.Id ?? "");
     }
 
-    /// <summary>The slot's script asks only for the snapshots that Quorum takes of the whole cluster.</summary>
-    /// <param name="policies">The beginning of their policies' names.</param>
+    /// <summary>
+    /// Returns whether a snapshot counts towards the snapshot age metrics. Like report.sh, this counts only the snapshots that Quorum takes
+    /// of the entire cluster.
+    /// </summary>
+    /// <param name="policies">The name prefix of the SLM policies whose snapshots count.</param>
     private static bool IsAskedFor(Snapshot snapshot, string policies)
     {
         string[] scratch = ["quorum-drill-", "quorum-refill-", "quorum-before-restore-"];
@@ -108,7 +112,7 @@ internal sealed class SlotTimer(World world, SimulatedNodes nodes)
         bool Begins(string start) => snapshot.Name.StartsWith(start, StringComparison.Ordinal);
     }
 
-    /// <summary>What ECS tells of a service on Fargate, while it has a task.</summary>
+    /// <summary>Publishes the CPU metric that ECS reports for a Fargate service while the service has a running task.</summary>
     private void Report(Models.Ecs.EcsService service)
     {
         if (service is not { Spec.OnFargate: true, Running: > 0 }) return;

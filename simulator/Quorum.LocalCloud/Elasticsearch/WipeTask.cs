@@ -2,18 +2,18 @@ using Quorum.Models.Ecs;
 
 namespace Quorum.LocalCloud.Elasticsearch;
 
-/// <summary>What the pipeline's script for emptying a volume does, where no container runs it.</summary>
+/// <summary>Simulates the pipeline's script that wipes a volume. Simulated nodes have no container to run the real script in.</summary>
 internal static class WipeTask
 {
     public static bool Is(TaskLaunch launch) => launch.EntryPoint is ["/bin/bash", "-c", _, "quorum-wipe"];
 
-    /// <param name="inUse">A node runs on the slot.</param>
+    /// <param name="inUse">True if a node is running in the slot.</param>
     /// <returns>The exit code.</returns>
     public static int Run(TaskLaunch launch, bool inUse, DateTimeOffset now)
     {
         if (inUse || launch.Command is not [var path, var slot, var deadline] || slot != launch.Slot) return 1;
         if (!long.TryParse(deadline, out var until) || now.ToUnixTimeSeconds() >= until) return 1;
-        // Without the mount it empties the image's own folder.
+        // If the volume is not mounted, the real script empties a folder inside the container and succeeds without touching the volume.
         if (!launch.Mounts.Any(mount => mount is { SourcePath: LaunchMount.DataPath, ReadOnly: false } && mount.ContainerPath == path))
             return 0;
         if (Directory.Exists(launch.VolumePath))

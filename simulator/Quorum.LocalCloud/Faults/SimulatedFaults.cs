@@ -41,7 +41,8 @@ internal sealed class SimulatedFaults(World world, SimulatedNodes nodes) : INode
     private void Cut(string slot, bool cut)
     {
         if (cut && _cut.Any(other => other != slot))
-            throw new RefusedException($"{string.Join(", ", _cut)} is cut off already; simulated nodes have one cut at a time");
+            throw new RefusedException(
+                $"slot {string.Join(", ", _cut)} is already cut off from the cluster; only one simulated node can be cut off at a time");
         if (cut)
             _cut.Add(slot);
         else

@@ -25,10 +25,10 @@ public static class BrowserGuard
     private static string? Refusal(HttpRequest request)
     {
         if (!IsOfThisMachine(request.Host.Host))
-            return $"The embedded AWS answers to names of this machine only, e.g. localhost, and not to '{request.Host.Host}'.";
+            return $"The embedded AWS accepts only local host names such as localhost, but this request is for '{request.Host.Host}'.";
         var foreign = request.Headers.Origin.Any(origin => origin != $"{request.Scheme}://{request.Host}")
             || request.Headers["Sec-Fetch-Site"].Any(site => site is not ("none" or "same-origin"));
-        return foreign ? "The embedded AWS does not answer web pages." : null;
+        return foreign ? "The embedded AWS does not accept requests from web pages." : null;
     }
 
     private static bool IsOfThisMachine(string name) =>

@@ -59,7 +59,7 @@ public sealed record HostOptions(string Folder, int Port, string Runtime, TimeSp
             if (read is null) problems.Add(must.Length > 0 ? $"{name} {value}: must be {must}" : $"unknown option {name}");
             options = read ?? options;
         }
-        if (options.Folder.Length == 0) problems.Add("--folder is missing: the folder that keeps the state");
+        if (options.Folder.Length == 0) problems.Add("--folder is missing: specify the folder in which to store the state");
         return problems.Count > 0 ? null : options;
     }
 }

@@ -4,23 +4,23 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Quorum.LocalCloud.Foundation;
 
-/// <summary>Gives the embedded AWS another clock and network than the real ones. A story in memory runs it on one.</summary>
+/// <summary>Replaces the real clock and network of the embedded AWS, so that a test scenario can run in memory.</summary>
 internal interface IMachine
 {
     TimeProvider Time { get; }
 
-    /// <summary>Adds the server that takes the calls to AWS.</summary>
+    /// <summary>Registers the server that handles AWS API requests.</summary>
     void AddServer(IServiceCollection services, int port);
 
     /// <summary>Makes a node reachable until the result is disposed of.</summary>
-    /// <param name="certificates">Its own, and then the intermediate CAs. It is empty for a node without security.</param>
+    /// <param name="certificates">The node's certificate, followed by the intermediate CAs. Empty if security is disabled.</param>
     IDisposable OpenNode(string address, IReadOnlyList<X509Certificate2> certificates, RequestDelegate serve);
 
-    /// <summary>Passes each request for this address on to the node that is chosen, until the result is disposed of.</summary>
+    /// <summary>Opens a load balancer at the address, which forwards each request to a node until the result is disposed of.</summary>
     IDisposable OpenBalancer(string address, Func<string> chooseNode);
 
-    /// <summary>Makes a client of the nodes for a task of the embedded AWS.</summary>
-    /// <param name="cas">The CAs that it trusts, as PEM.</param>
-    /// <param name="resolve">Returns the address of a host's name.</param>
+    /// <summary>Creates the HTTP handler that a task in the embedded AWS uses to connect to the nodes.</summary>
+    /// <param name="cas">The CA certificates to trust, in PEM format.</param>
+    /// <param name="resolve">Resolves a host name to an address.</param>
     HttpMessageHandler Client(string cas, Func<string, string> resolve);
 }

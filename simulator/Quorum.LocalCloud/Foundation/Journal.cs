@@ -42,11 +42,11 @@ internal sealed class Journal(string path) : IDisposable
         {
             var length = bytes.AsSpan(at).IndexOf((byte)'\n');
             if (length < 0 && number > 1) break;
-            if (length < 0) throw new JournalException(number, at, "its first line, the snapshot, has no end");
+            if (length < 0) throw new JournalException(number, at, "the first line, which holds the state snapshot, is incomplete");
             var json = bytes.AsMemory(at + Math.Min(Ahead, length), Math.Max(0, length - Ahead));
             Hash(_chain, json.Span, hash);
             if (length < Ahead || bytes[at + HashLength] != (byte)' ' || !hash.SequenceEqual(bytes.AsSpan(at, HashLength)))
-                throw new JournalException(number, at, "the line's hash is not that of its content after the line before it");
+                throw new JournalException(number, at, "the line's hash does not match its content and the previous line's hash");
             try
             {
                 line(JsonDocument.Parse(json).RootElement);

@@ -8,8 +8,8 @@ using Quorum.Models.Ecs;
 namespace Quorum.LocalCloud.Foundation;
 
 /// <summary>
-/// Fits stored state to the place where it is opened. It names its folder, the nodes' addresses and the registry's port, and all three
-/// change when a checkout is moved or copied.
+/// Updates the stored state after a checkout is moved or copied. The state contains its own folder path, the nodes' addresses and the
+/// registry's port, and all three depend on the checkout's location.
 /// </summary>
 internal sealed partial class Relocation
 {
@@ -23,7 +23,7 @@ internal sealed partial class Relocation
         var specs = kept.Of(Ecs).Select(entry => Member(entry.Value, "Spec")).ToList();
         var paths = specs.Select(spec => $"{Member(spec, "VolumePath")}").Where(path => path.Length > 0).ToList();
 
-        // A destroyed cluster has no instances, but its task definitions still mount the snapshots.
+        // A destroyed cluster has no instances with volume paths, but its task definitions still contain the snapshot folder's path.
         if (paths.Count == 0) paths = [.. specs.SelectMany(SnapshotFoldersOf)];
         var matches = paths.Select(path => OwnPath.Match(path)).Where(match => match.Success);
         FormerFolders = [.. matches.Select(match => match.Groups["folder"].Value).Except([here.Folder])];
@@ -34,7 +34,10 @@ internal sealed partial class Relocation
 
     public bool IsNeeded => FormerFolders.Count > 0 || _otherPort;
 
-    /// <summary><c>127.A.B.</c>: each folder has loopback addresses of its own, so that several can run side by side.</summary>
+    /// <summary>
+    /// Returns the address prefix <c>127.A.B.</c> for a state folder. Each folder has its own loopback addresses, so that several embedded
+    /// AWS processes can run at the same time.
+    /// </summary>
     public static string NetworkOf(string folder)
     {
         const int lowest = 64, span = 63;
@@ -48,7 +51,7 @@ internal sealed partial class Relocation
             kept.Rewrite(part, value => JsonSerializer.SerializeToElement(Rewritten(JsonSerializer.SerializeToNode(value))));
     }
 
-    /// <summary>The text with this folder's addresses in place of the former ones.</summary>
+    /// <summary>Returns the text with the previous folders' loopback addresses replaced by the current folder's addresses.</summary>
     public string WithAddresses(string text) =>
         FormerFolders.Aggregate(text, (now, former) => now.Replace(NetworkOf(former), NetworkOf(_here.Folder), StringComparison.Ordinal));
 
@@ -56,7 +59,7 @@ internal sealed partial class Relocation
     {
         JsonObject members => new JsonObject(members.Select(member => KeyValuePair.Create(member.Key, Rewritten(member.Value)))),
         JsonArray items => new JsonArray([.. items.Select(Rewritten)]),
-        // The request that made a definition is stored as JSON within a string.
+        // The request that registered a task definition is stored as JSON inside a string.
         JsonValue value when value.TryGetValue(out string? text) => value.GetPath() == "$.Spec.Document"
             ? Rewritten(JsonNode.Parse(text))?.ToJsonString()
             : WithBackups(WithFolder(WithAddresses(WithPort(text)))),
@@ -71,7 +74,7 @@ internal sealed partial class Relocation
     private string WithBackups(string text) =>
         FormerFolders.Select(LaunchMount.BackupsBeside).Contains(text) ? LaunchMount.BackupsBeside(_here.Folder) : text;
 
-    // Port 0 stands for one that is not known yet.
+    // Port 0 means that the port is not known yet.
     private string WithPort(string text) => _here.Port == 0 ? text : RegistryPort.Replace(text, $"{_here.Port}");
 
     private static IEnumerable<string> SnapshotFoldersOf(JsonElement spec) =>

@@ -64,8 +64,8 @@ public sealed class StateStore(World world) : IDisposable
                 Write(Snapshot(), anew: true);
                 throw new HostStartException(
                     ExitCodes.DamagedState,
-                    $"state/journal: the part '{part.Name}' cannot be read ({e.Message}); the file was copied to {aside}; run the "
-                        + "command again: this part starts empty and is filled by the next deployment");
+                    $"state/journal: the part '{part.Name}' cannot be read ({e.Message}). The file was copied to {aside}; run the "
+                        + "command again: this part of the state starts empty, and the next deployment recreates it");
             }
         });
 
@@ -131,18 +131,20 @@ public sealed class StateStore(World world) : IDisposable
             var aside = Journal.KeepUntil(JournalPath, e.Offset);
             var rest =
                 e.Number == 1
-                    ? "everything starts empty and is filled by the next deployment"
-                    : $"it goes on from what was kept before that line, {e.Offset} bytes; the next deployment brings it up to date";
+                    ? "the embedded AWS starts with an empty state, and the next deployment recreates the resources"
+                    : $"the embedded AWS resumes from the {e.Offset} bytes before the damaged line, "
+                        + "and the next deployment brings the state up to date";
             throw new HostStartException(
                 ExitCodes.DamagedState,
-                $"state/journal is damaged in line {e.Number} ({e.Message}); it was copied to {aside}; run the command again: {rest}");
+                $"state/journal is damaged in line {e.Number} ({e.Message}). The file was copied to {aside}; "
+                    + $"run the command again: {rest}");
         }
 
         if (new Relocation(_kept, world.Options) is not { IsNeeded: true } relocation) return;
         relocation.Apply(_kept);
         // The next write replaces the whole file, so that it never mixes two places.
         (Relocation, _snapshotDue) = (relocation, true);
-        world.Log.Write("the state was written in another folder or for another port: adapted");
+        world.Log.Write("updated the stored state, because the folder or port has changed since the state was written");
     }
 
     private async Task SaveOrLogAsync()

@@ -45,7 +45,7 @@ internal static class Admin
         });
         app.MapFallback(context => HostJson.WriteAsync(
             context,
-            new { message = $"{context.Request.Method} {context.Request.Path} is not answered by the embedded AWS" },
+            new { message = $"{context.Request.Method} {context.Request.Path} is not supported by the embedded AWS" },
             StatusCodes.Status404NotFound));
     }
 }

@@ -37,7 +37,7 @@ internal sealed class AwsEndpoint(World world, AwsOperations operations, Callers
             if (operation.Length == 0)
                 throw new AwsException(
                     "MissingAction",
-                    "The request has neither an X-Amz-Target header nor an Action: it is no AWS call that the embedded AWS knows.");
+                    "The embedded AWS cannot identify the operation: the request has neither an X-Amz-Target header nor an Action.");
             var (region, key) = Identify(context.Request, body, operation);
             var handler = operations.Find(target, operation, isJson ? "UnknownOperationException" : "InvalidAction");
             var request = new AwsRequest(world, operation, region, key, isJson ? ParseObject(body) : fields) { Answered = answered.Task };
@@ -111,7 +111,7 @@ internal sealed class AwsEndpoint(World world, AwsOperations operations, Callers
         return (isGlobal ? "us-east-1" : world.Region) is { } home && home != signature.Region
             ? throw new AwsException(
                 "UnrecognizedClientException",
-                $"The embedded AWS plays one region, {home}; this call is signed for {signature.Region}.")
+                $"The embedded AWS simulates only region {home}, but this request is signed for {signature.Region}.")
             : (signature.Region, signature.AccessKeyId);
     }
 
@@ -119,7 +119,7 @@ internal sealed class AwsEndpoint(World world, AwsOperations operations, Callers
     {
         try
         {
-            return body.Length == 0 ? [] : JsonNode.Parse(body) as JsonObject ?? throw new JsonException("it is another value");
+            return body.Length == 0 ? [] : JsonNode.Parse(body) as JsonObject ?? throw new JsonException("found a different JSON type");
         }
         catch (JsonException e)
         {

@@ -62,7 +62,7 @@ internal sealed class Callers
             try
             {
                 if (Identify(context.Request, body).AccessKeyId != Administrator)
-                    throw new AwsException("AccessDenied", "A role has no right to this.");
+                    throw new AwsException("AccessDenied", "The /_quorum API requires the administrator's credentials, not a role's.");
             }
             catch (AwsException refused)
             {

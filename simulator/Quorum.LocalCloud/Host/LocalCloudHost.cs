@@ -97,7 +97,7 @@ public sealed class LocalCloudHost : IAsyncDisposable
                 || e.GetBaseException() is SocketException { SocketErrorCode: SocketError.AddressAlreadyInUse })
             {
                 throw new HostStartException(ExitCodes.PortTaken,
-                    $"port {options.Port} on 127.0.0.1 is taken by another program; end it, or choose another port with --port");
+                    $"port {options.Port} on 127.0.0.1 is taken by another program; stop that program, or choose another port with --port");
             }
             throw;
         }
@@ -136,7 +136,7 @@ public sealed class LocalCloudHost : IAsyncDisposable
         }
         catch (Exception failure)
         {
-            World.Log.Write($"{part.GetType().Name} did not end well: {failure}");
+            World.Log.Write($"{part.GetType().Name} failed to shut down: {failure}");
         }
     }
 
@@ -149,7 +149,7 @@ public sealed class LocalCloudHost : IAsyncDisposable
     private void WatchFolder()
     {
         if (!_callers.KeyIsGone()) return;
-        World.Log.Write("the folder was moved or deleted: ending");
+        World.Log.Write("shutting down, because the state folder was moved or deleted");
         RequestEnd(forget: false);
     }
 
@@ -157,7 +157,7 @@ public sealed class LocalCloudHost : IAsyncDisposable
     {
         if (World.SinceLastRequest >= World.Options.IdleTimeout)
         {
-            World.Log.Write($"idle for {World.Options.IdleTimeout.TotalMinutes:0.#} minutes: ending");
+            World.Log.Write($"idle for {World.Options.IdleTimeout.TotalMinutes:0.#} minutes: shutting down");
             RequestEnd(forget: false);
             return;
         }
@@ -179,7 +179,7 @@ public sealed class LocalCloudHost : IAsyncDisposable
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw Unusable($"cannot be made this user's own ({e.Message}); choose another with --folder");
+            throw Unusable($"cannot be created or restricted to the current user ({e.Message}); choose another with --folder");
         }
         try
         {
@@ -193,7 +193,7 @@ public sealed class LocalCloudHost : IAsyncDisposable
         {
             var pid = Path.Combine(folder, "pid");
             var who = File.Exists(pid) ? $" (pid {File.ReadLines(pid).FirstOrDefault()})" : "";
-            throw Unusable($"is used by another embedded AWS{who}; end that one first");
+            throw Unusable($"is used by another embedded AWS{who}; stop that process first");
         }
         HostStartException Unusable(string why) => new(ExitCodes.FolderUnusable, $"the folder {folder} {why}");
     }

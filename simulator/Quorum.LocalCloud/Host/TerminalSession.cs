@@ -6,8 +6,9 @@ namespace Quorum.LocalCloud.Host;
 internal static class TerminalSession
 {
     /// <summary>
-    /// Keeps the terminal's signals away from this process and its children. macOS has the call, but no program of that name. The call
-    /// fails only for the leader of a process group, which a child of the build is not.
+    /// Calls <c>setsid</c>, so that the terminal's signals no longer reach this process or its children. We use the system call because
+    /// macOS has no <c>setsid</c> command. The call fails only for a process group leader, and a process started by the build is never a
+    /// group leader.
     /// </summary>
     public static void Leave()
     {

@@ -30,7 +30,7 @@ public sealed class Sessions(World world)
         if (rights is null)
             throw new AwsException(
                 "AccessDeniedException",
-                $"What {call.Operation} needs is not modelled by the embedded AWS, so a role may not call it.");
+                $"A role cannot call {call.Operation}, because authorization of this operation is not modelled by the embedded AWS.");
         if (world.Get<RoleStore>().Find(session.Role) is not { } role)
             throw new AwsException("UnrecognizedClientException", "The security token included in the request is invalid.");
         Right[] asUser =

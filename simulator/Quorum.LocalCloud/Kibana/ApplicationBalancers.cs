@@ -12,8 +12,8 @@ using Quorum.Models.Ecs;
 namespace Quorum.LocalCloud.Kibana;
 
 /// <summary>
-/// The load balancers in front of ECS services. They register tasks, check them by HTTP, and pass connections on. There is
-/// no ACM here, so they speak no TLS.
+/// Simulates the load balancers in front of ECS services. They register tasks, run HTTP health checks and forward connections. They do not
+/// support TLS, because the embedded AWS has no ACM.
 /// </summary>
 internal sealed class ApplicationBalancers(World world) : IServiceBalancers, IAsyncDisposable
 {
@@ -123,7 +123,7 @@ internal sealed class ApplicationBalancers(World world) : IServiceBalancers, IAs
         return ($"http://{port.Address}", port);
     }
 
-    /// <summary>When no target is healthy, any that can be reached gets the connection.</summary>
+    /// <summary>Chooses a healthy target for a connection. If no target is healthy, chooses any reachable target.</summary>
     private Target Choose(string group) => world.Do(() =>
     {
         Register();
@@ -136,7 +136,7 @@ internal sealed class ApplicationBalancers(World world) : IServiceBalancers, IAs
 
     private void StartChecks()
     {
-        // The checks outlive the call that starts them.
+        // The health checks keep running after the request that starts them, so they must not inherit its execution context.
         using var detached = ExecutionContext.SuppressFlow();
         _checks ??= Task.Run(async () =>
         {
@@ -153,7 +153,10 @@ internal sealed class ApplicationBalancers(World world) : IServiceBalancers, IAs
         });
     }
 
-    /// <summary>A task joins the groups that its deployment began with, and stays in them until it stops.</summary>
+    /// <summary>
+    /// Registers each running task in the target groups that its service had when the task's deployment started. A task stays registered
+    /// until it stops.
+    /// </summary>
     private List<Target> Register()
     {
         var joined =

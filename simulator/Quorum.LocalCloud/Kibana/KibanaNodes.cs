@@ -11,7 +11,10 @@ using Quorum.Models.Ecs;
 
 namespace Quorum.LocalCloud.Kibana;
 
-/// <summary>The nodes as a simulated Kibana reaches them: over the private network, with the CAs and the token of its start.</summary>
+/// <summary>
+/// The Elasticsearch client of a simulated Kibana. It connects over the private network, using the CA certificates and the service token
+/// that the task was started with.
+/// </summary>
 internal sealed class KibanaNodes : IDisposable
 {
     private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(10);
@@ -49,8 +52,8 @@ internal sealed class KibanaNodes : IDisposable
 
     public bool HasSecurity => _token is not null;
 
-    /// <summary>Also makes its index, as a migration would.</summary>
-    /// <returns>Why Kibana is not available; null when it is.</returns>
+    /// <summary>Checks that Kibana can use the cluster, and creates Kibana's index as a saved object migration would.</summary>
+    /// <returns>The reason why Kibana is unavailable, or null if Kibana is available.</returns>
     public async Task<string?> ProblemAsync(CancellationToken cancellation)
     {
         var (status, answer) = await AskAsync(HttpMethod.Get, "/_nodes?filter_path=nodes.*.version,nodes.*.name", _token, cancellation);
@@ -66,12 +69,15 @@ internal sealed class KibanaNodes : IDisposable
         return _isMigrated ? null : $"The saved objects cannot be migrated. {Reason(answer)}";
     }
 
-    /// <summary>A node that has not joined yet refuses every login, so the next one is asked.</summary>
-    /// <returns>503 when none answers.</returns>
+    /// <summary>
+    /// Sends a request to the cluster. After a 401 or 503 response, tries the next node, because a node that has not joined the cluster yet
+    /// rejects every login.
+    /// </summary>
+    /// <returns>The last response, or status 503 if no node responds.</returns>
     public async Task<(HttpStatusCode Status, JsonNode Answer)> AskAsync(
         HttpMethod method, string path, AuthenticationHeaderValue? login, CancellationToken cancellation)
     {
-        var why = "it has no hosts";
+        var why = "no Elasticsearch hosts are configured";
         (HttpStatusCode Status, JsonNode Answer)? last = null;
         foreach (var host in _hosts)
         {

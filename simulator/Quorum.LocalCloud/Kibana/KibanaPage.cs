@@ -7,7 +7,7 @@ using Quorum.LocalCloud.Foundation;
 
 namespace Quorum.LocalCloud.Kibana;
 
-/// <summary>What a simulated Kibana serves: its status, and a page that tries a login and shows what it may read.</summary>
+/// <summary>Serves a simulated Kibana's status API, and a page where a user can log in and see the documents they may read.</summary>
 internal sealed class KibanaPage(KibanaNodes nodes)
 {
     private const string Form = """
@@ -46,8 +46,8 @@ internal sealed class KibanaPage(KibanaNodes nodes)
         td, th { padding-right: 1.5em; text-align: left }
         </style>
         <h1>Kibana {{nodes.Version}} is simulated</h1>
-        <p>This page only tries your login and your rights. The real Kibana runs on AWS. It also runs here when the nodes are containers,
-        after <code>docker pull docker.elastic.co/kibana/kibana:{{nodes.Version}}</code> and another Deploy.</p>
+        <p>This page only tests your login and permissions. The real Kibana runs on AWS. To run it locally, use containers for the nodes,
+        run <code>docker pull docker.elastic.co/kibana/kibana:{{nodes.Version}}</code>, and then run Deploy again.</p>
         {{content}}
         """;
 
@@ -61,7 +61,7 @@ internal sealed class KibanaPage(KibanaNodes nodes)
             .SelectMany(each => each!["privileges"]!.AsArray().GetValues<string>());
         return granted.Intersect(Discovering).Any()
             ? await DiscoverAsync(login, cancellation)
-            : (HttpStatusCode.Forbidden, $"<p>{Text(form["username"]!)} may not use Discover. A Reader may.</p>{Form}");
+            : (HttpStatusCode.Forbidden, $"<p>User {Text(form["username"]!)} may not use Discover. Log in as a Reader instead.</p>{Form}");
     }
 
     private async Task<(HttpStatusCode, string)> DiscoverAsync(AuthenticationHeaderValue? login, CancellationToken cancellation)

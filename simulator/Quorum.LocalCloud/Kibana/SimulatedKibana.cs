@@ -11,13 +11,17 @@ using Quorum.Models.Ecs;
 namespace Quorum.LocalCloud.Kibana;
 
 /// <summary>
-/// Plays Kibana's task where no engine has its image. Like the real one it is healthy while the nodes accept its token and its version.
+/// Simulates the Kibana task when no Docker engine has the Kibana image. Like the real Kibana, the task is healthy as long as the nodes
+/// accept its token and run a compatible version.
 /// </summary>
 internal sealed class SimulatedKibana(World world) : IFargateRuntime, IAsyncDisposable
 {
     private const int MinKeyLength = 32, ExitBadConfiguration = 78, ExitNotPossible = 1;
 
-    /// <summary>Looks in a row that may fail: while it starts, and once it has been healthy.</summary>
+    /// <summary>
+    /// The number of consecutive failed checks that mark the task unhealthy. The first limit applies during startup, and the second applies
+    /// once the task has been healthy.
+    /// </summary>
     private const int StartRetries = 10, Retries = 30;
 
     private static readonly TimeSpan StartPause = TimeSpan.FromMilliseconds(100), Pause = TimeSpan.FromSeconds(1);
@@ -82,7 +86,7 @@ internal sealed class SimulatedKibana(World world) : IFargateRuntime, IAsyncDisp
         }
         catch (Exception failure)
         {
-            // Whatever it is: a task that goes on running without a port keeps everybody waiting.
+            // Exit on any error. If the task kept running without listening on its port, callers would keep waiting for it.
             Log(launch, $"FATAL {failure.Message}");
             return ExitNotPossible;
         }

@@ -4,7 +4,7 @@ using Quorum.LocalCloud.Protocol;
 
 namespace Quorum.LocalCloud.Kibana;
 
-/// <summary>A target group of the account, with AWS's defaults and with what leads to it.</summary>
+/// <summary>A target group with AWS's default settings applied, and the load balancer that forwards to it.</summary>
 internal sealed record TargetGroup(GraphResource Resource, Graph Account)
 {
     private const string Ingress = "aws:vpc/securityGroupIngressRule:SecurityGroupIngressRule";
@@ -18,12 +18,15 @@ internal sealed record TargetGroup(GraphResource Resource, Graph Account)
 
     public string CheckCodes => Check("matcher") ?? "200";
 
-    /// <summary>Null unless a listener forwards to this group.</summary>
+    /// <summary>The load balancer whose listener forwards to this target group, or null if there is none.</summary>
     public GraphResource? Balancer => Account.OfType(ResourceTypes.Balancer).FirstOrDefault(each => each.AwsName == NameIn(BalancerArn));
 
     public string? BalancerArn => Account.OfType(ResourceTypes.Listener).FirstOrDefault(ForwardsHere)?.Text("loadBalancerArn");
 
-    /// <summary>An ARN ends with a name and an id. The ids are made up outside this AWS, so only the name counts.</summary>
+    /// <summary>
+    /// Returns the resource name from an ARN that ends in <c>name/id</c>. The id is ignored, because it is generated outside the embedded
+    /// AWS.
+    /// </summary>
     public static string NameIn(string? arn) => arn?.Split('/') is [.., var name, _] ? name : "";
 
     public static TargetGroup? Find(Graph account, string name) =>
@@ -33,7 +36,7 @@ internal sealed record TargetGroup(GraphResource Resource, Graph Account)
         .Select(range => range.Split('-').Select(code => int.Parse(code, CultureInfo.InvariantCulture)))
         .Any(range => range.First() <= status && status <= range.Last());
 
-    /// <summary>Says whether rules between security groups let the balancer out, and let it into these groups.</summary>
+    /// <summary>Returns whether both egress and ingress rules allow the load balancer to reach the security groups on the port.</summary>
     public bool Reaches(IReadOnlyList<string> securityGroups, int port)
     {
         var own = AwsRequest.Items(Balancer?.Inputs["securityGroups"]).Select(group => $"{group}").ToList();

@@ -3,7 +3,10 @@ using System.Net.Sockets;
 
 namespace Quorum.LocalCloud.Network;
 
-/// <summary>A port of this machine that passes its connections on. Those that are open outlive it: their server ends them.</summary>
+/// <summary>
+/// A local port that forwards connections to a server. After the port is closed, established connections stay open until the server closes
+/// them.
+/// </summary>
 internal sealed class PortForward : IDisposable
 {
     private readonly TcpListener _listener;
@@ -17,7 +20,7 @@ internal sealed class PortForward : IDisposable
 
     public IPEndPoint Address { get; }
 
-    /// <returns>Null when this machine lacks the address, or another program has the port.</returns>
+    /// <returns>Null if this machine does not have the address, or another program is using the port.</returns>
     public static PortForward? TryOpen(IPEndPoint address, Dial dial)
     {
         var listener = new TcpListener(address);
@@ -45,7 +48,7 @@ internal sealed class PortForward : IDisposable
             }
             catch (SocketException gone) when (gone.SocketErrorCode is SocketError.ConnectionAborted or SocketError.ConnectionReset)
             {
-                // A client gave up while it waited.
+                // The client disconnected before its connection was accepted.
             }
             catch (Exception closed) when (closed is SocketException or InvalidOperationException)
             {
@@ -65,7 +68,7 @@ internal sealed class PortForward : IDisposable
         }
         catch (Exception refused) when (refused is SocketException or IOException)
         {
-            // The reset tells the client.
+            // The connection is reset below, which signals the failure to the client.
         }
         client.Close(timeout: 0);
     }

@@ -5,18 +5,21 @@ using System.Net.Sockets;
 namespace Quorum.LocalCloud.Network;
 
 /// <summary>Opens a connection to one server.</summary>
-/// <exception cref="SocketException">The server does not accept it.</exception>
+/// <exception cref="SocketException">The server does not accept the connection.</exception>
 internal delegate Task<Stream> Dial(CancellationToken cancellation);
 
 /// <summary>
-/// The VPC: knows the way to each private address. This machine need not have those addresses, and their ports may belong to other
-/// programs. So nobody dials them: the pipeline and the bastion come through <see cref="SocksGateway"/>.
+/// Simulates the VPC by routing each private address to its server. The pipeline and the bastion connect through <see cref="SocksGateway"/>
+/// instead of directly, because this machine may not have those addresses, or other programs may be using the ports.
 /// </summary>
 internal sealed class PrivateNetwork
 {
     private readonly ConcurrentDictionary<IPEndPoint, Server> _servers = new();
 
-    /// <summary>Makes a server reachable until the result is disposed of. It gets the real address too, where that is possible.</summary>
+    /// <summary>
+    /// Makes a server reachable in the simulated network until the result is disposed of. If possible, also listens on the same address on
+    /// this machine.
+    /// </summary>
     /// <exception cref="SocketException">Another server of this network has that address.</exception>
     public IDisposable Open(IPEndPoint address, Dial dial)
     {
@@ -26,15 +29,15 @@ internal sealed class PrivateNetwork
         return server;
     }
 
-    /// <exception cref="SocketException">Nothing listens there.</exception>
+    /// <exception cref="SocketException">No server is listening at the address.</exception>
     public Task<Stream> ConnectAsync(IPEndPoint address, CancellationToken cancellation) => _servers.TryGetValue(address, out var server)
         ? server.Dial(cancellation)
         : Task.FromException<Stream>(new SocketException((int)SocketError.ConnectionRefused));
 
-    /// <summary>True when programs of this machine reach the server at its private address.</summary>
+    /// <summary>Returns whether programs on this machine can connect directly to the server's private address.</summary>
     public bool IsOnThisMachine(IPEndPoint address) => _servers.GetValueOrDefault(address)?.OnThisMachine is not null;
 
-    /// <summary>The way to a server that listens on 127.0.0.1.</summary>
+    /// <summary>Connects to a server that listens on 127.0.0.1.</summary>
     public static async Task<Stream> DialLoopbackAsync(int port, CancellationToken cancellation)
     {
         var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };

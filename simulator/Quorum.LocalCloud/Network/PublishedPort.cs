@@ -9,8 +9,9 @@ using Quorum.LocalCloud.Ssm;
 namespace Quorum.LocalCloud.Network;
 
 /// <summary>
-/// The cluster's address for programs that know no proxy: curl, applications. Where a private address does not answer on this machine, a
-/// port on 127.0.0.1 stands in for it. The port is kept, because people have it in their files.
+/// Provides a cluster address for programs that do not use the SOCKS proxy, such as curl or applications. If the private address is
+/// unreachable from this machine, a port on 127.0.0.1 forwards to the cluster. The port number is reused after a restart, because users
+/// save it in their own files.
 /// </summary>
 internal sealed class PublishedPort(World world, Inventory inventory, PrivateNetwork network) : IStatePart, IAsyncDisposable
 {
@@ -19,7 +20,9 @@ internal sealed class PublishedPort(World world, Inventory inventory, PrivateNet
 
     public string Name => "published";
 
-    /// <summary><c>POST /_quorum/publish?address=127.A.B.C:9200</c> answers with the address to use in its place.</summary>
+    /// <summary>
+    /// Adds <c>POST /_quorum/publish?address=127.A.B.C:9200</c>, which returns the local address to use for a private address.
+    /// </summary>
     public static void Map(WebApplication app, World world)
     {
         var published = new PublishedPort(world, world.Get<Inventory>(), world.Get<PrivateNetwork>());
@@ -59,7 +62,7 @@ internal sealed class PublishedPort(World world, Inventory inventory, PrivateNet
 
     private PortForward? Open(int port) => PortForward.TryOpen(new(IPAddress.Loopback, port), DialAsync);
 
-    /// <summary>Leads to the load balancer. Without one, to the first node that accepts.</summary>
+    /// <summary>Connects to the load balancer or, if the cluster has none, to the first node that accepts the connection.</summary>
     private async Task<Stream> DialAsync(CancellationToken cancellation)
     {
         var site = world.Do(() => inventory.Sites[0]);

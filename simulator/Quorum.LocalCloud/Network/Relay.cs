@@ -3,8 +3,8 @@ namespace Quorum.LocalCloud.Network;
 /// <summary>Copies bytes between a client and a server.</summary>
 internal static class Relay
 {
-    /// <summary>Runs until either side ends, and closes the server's side.</summary>
-    /// <returns>False when a side broke off: the client should then see a reset.</returns>
+    /// <summary>Copies in both directions until either side disconnects, and then closes the connection to the server.</summary>
+    /// <returns>False if either connection was aborted. The caller should then reset the client's connection.</returns>
     public static async Task<bool> RunAsync(Stream fromClient, Stream toClient, Stream server, CancellationToken cancellation)
     {
         await using var _ = server;

@@ -8,14 +8,17 @@ using Microsoft.AspNetCore.Connections.Features;
 namespace Quorum.LocalCloud.Network;
 
 /// <summary>
-/// Makes the port of the embedded AWS a SOCKS4 proxy as well, which leads into its private network and nowhere else. The first byte tells
-/// the protocols apart. Unlike a forwarded port, a proxy can say that a node refuses the connection, so a client knows it sent nothing.
+/// Serves a SOCKS4 proxy on the HTTP port of the embedded AWS. The proxy connects only to the simulated private network. The first byte of
+/// a connection identifies the protocol. Unlike a forwarded port, a proxy can report that a node refused the connection, so the client
+/// knows that its request was never sent.
 /// </summary>
 internal sealed class SocksGateway(PrivateNetwork network, ConnectionDelegate http)
 {
     private const byte Version = 4, Connect = 1, Granted = 90, Refused = 91;
 
-    /// <summary>Version, command, port, address, and the zero that ends an empty user name.</summary>
+    /// <summary>
+    /// The length of a SOCKS4 request: version, command, port, address, and the zero byte that terminates an empty user name.
+    /// </summary>
     private const int RequestBytes = 9;
 
     public async Task HandleAsync(ConnectionContext connection)
@@ -46,7 +49,7 @@ internal sealed class SocksGateway(PrivateNetwork network, ConnectionDelegate ht
         var request = new byte[RequestBytes];
         await input.ReadExactlyAsync(request, cancellation);
         var server = await DialAsync(request, cancellation);
-        // A pipe takes these few bytes without waiting.
+        // This write needs no cancellation, because the pipe buffers such a short reply without blocking.
         await output.WriteAsync(new byte[] { 0, server is null ? Refused : Granted, 0, 0, 0, 0, 0, 0 }, CancellationToken.None);
         return server is null || await Relay.RunAsync(input, output, server, cancellation);
     }

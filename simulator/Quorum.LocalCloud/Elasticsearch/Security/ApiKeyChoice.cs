@@ -2,9 +2,9 @@ using System.Text.Json.Nodes;
 
 namespace Quorum.LocalCloud.Elasticsearch.Security;
 
-/// <summary>The API keys that a request to list or to invalidate them is about.</summary>
-/// <param name="Ids">Null, like the name and the user, when the request does not choose by it.</param>
-/// <param name="Owner">Only the caller's own.</param>
+/// <summary>The criteria by which a request selects the API keys to list or invalidate.</summary>
+/// <param name="Ids">Null if the request does not filter by id. The same applies to the key name and the username.</param>
+/// <param name="Owner">True to select only the caller's own keys.</param>
 internal sealed record ApiKeyChoice(string[]? Ids, string? Name, string? Username, bool Owner)
 {
     public const string Actions = "cluster:admin/xpack/security/api_key";
@@ -13,7 +13,7 @@ internal sealed record ApiKeyChoice(string[]? Ids, string? Name, string? Usernam
 
     public static ApiKeyChoice Of(RestCall call) => call.Method == "GET" ? OfQuery(call) : OfBody(call);
 
-    /// <summary>Whether the request needs no right to other people's keys, and the caller has the right to its own.</summary>
+    /// <summary>Returns whether the request selects only the caller's own API keys, and the caller is permitted to access them.</summary>
     public static bool IsOwnBusiness(Caller caller, string action, RestCall call)
     {
         if (action is not ($"{Actions}/get" or $"{Actions}/invalidate")) return false;
@@ -26,7 +26,7 @@ internal sealed record ApiKeyChoice(string[]? Ids, string? Name, string? Usernam
         return isItself && (mayManageOwn || call.Method == "GET");
     }
 
-    /// <exception cref="RestError">The request chooses in two ways that do not go together.</exception>
+    /// <exception cref="RestError">The request combines filters that are mutually exclusive.</exception>
     public List<StoredApiKey> From(IEnumerable<StoredApiKey> keys, Caller caller)
     {
         if (Username is not null && (Ids is not null || Name is not null))

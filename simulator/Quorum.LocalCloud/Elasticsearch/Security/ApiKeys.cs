@@ -7,8 +7,8 @@ using Quorum.Models.Elasticsearch;
 
 namespace Quorum.LocalCloud.Elasticsearch.Security;
 
-/// <summary>An API key as it is kept: with a hash of its secret, never the secret.</summary>
-/// <param name="Creation">Milliseconds since 1970, like the other times.</param>
+/// <summary>A stored API key. Only a hash of its secret is stored.</summary>
+/// <param name="Creation">The creation time. All times in this record are in milliseconds since the Unix epoch.</param>
 internal sealed record StoredApiKey(string Id, string Name, string Hash, string Owner, long Creation)
 {
     public long? Expiration { get; init; }
@@ -17,16 +17,18 @@ internal sealed record StoredApiKey(string Id, string Name, string Hash, string 
 
     public JsonNode? Metadata { get; init; }
 
-    /// <summary>What the key asked for. Without any, it has all of <see cref="OwnersRights"/>.</summary>
+    /// <summary>The key's role descriptors. A key without descriptors has all the permissions in <see cref="OwnersRights"/>.</summary>
     public IReadOnlyDictionary<string, StoredRole> Descriptors { get; init; } = new Dictionary<string, StoredRole>();
 
-    /// <summary>As they were when the key was made or last updated. The owner's later fate does not reach the key.</summary>
+    /// <summary>
+    /// The owner's roles at the time the key was created or last updated. Later changes to the owner do not affect the key.
+    /// </summary>
     public IReadOnlyList<StoredRole> OwnersRights { get; init; } = [];
 
     public bool IsExpired(DateTimeOffset now) => Expiration <= now.ToUnixTimeMilliseconds();
 }
 
-/// <summary>API keys in the cluster's state. They are kept with the users, so a restore of the users replaces them too.</summary>
+/// <summary>The API keys in the cluster state. They are stored with the users, so restoring the users also replaces the keys.</summary>
 internal static class ApiKeys
 {
     public const string Scheme = "ApiKey ";
@@ -50,7 +52,7 @@ internal static class ApiKeys
         return text is null ? null : Parse(text);
     }
 
-    /// <summary>The oldest first.</summary>
+    /// <summary>Returns all API keys, oldest first.</summary>
     public static List<StoredApiKey> All(ClusterState state) =>
     [
         .. state.Security
@@ -59,8 +61,8 @@ internal static class ApiKeys
             .OrderBy(key => key.Creation),
     ];
 
-    /// <param name="encoded">What follows the scheme in the header: base64 of <c>id:secret</c>.</param>
-    /// <exception cref="RestError">401.</exception>
+    /// <param name="encoded">The credentials from the Authorization header: <c>id:secret</c> in Base64.</param>
+    /// <exception cref="RestError">Authentication failed (401).</exception>
     public static Caller Authenticate(ClusterState? state, string encoded, DateTimeOffset now)
     {
         encoded = encoded.Trim();

@@ -1,30 +1,34 @@
 namespace Quorum.LocalCloud.Elasticsearch.Security;
 
-/// <summary>Decides whether a caller may do what a call asks for, in the order in which Elasticsearch does.</summary>
+/// <summary>Decides whether a caller is authorized to make a request. The checks run in the same order as in Elasticsearch.</summary>
 internal static class Authorization
 {
     public const string OfUsers = "cluster:admin/xpack/security/user";
 
-    /// <summary>These need the right on any one index at first. Each document, or the owner of a scroll, is checked later.</summary>
+    /// <summary>
+    /// The actions that are authorized in two steps. First, the caller needs the privilege on at least one index. Later, each document or
+    /// the owner of the scroll is checked.
+    /// </summary>
     private static readonly string[] OfSeveralSteps =
     [
         "indices:data/write/bulk", "indices:data/write/index", "indices:data/write/delete", "indices:data/read/mget",
         "indices:data/read/scroll",
     ];
 
-    /// <summary>Their path has one name. A comma is a part of it, and a wildcard is refused.</summary>
+    /// <summary>The actions whose path takes a single index name. A comma counts as part of the name, and wildcards are rejected.</summary>
     private static readonly string[] OfOneIndex =
         ["indices:data/read/get", "indices:admin/create", "indices:admin/rollover", "indices:admin/data_stream/create"];
 
-    /// <exception cref="RestError">403, or 400 for a wildcard where there must be none.</exception>
+    /// <exception cref="RestError">The caller is not authorized (403), or the request uses a wildcard that is not allowed
+    /// (400).</exception>
     public static void Check(Caller caller, RestCall call, Route route)
     {
         foreach (var action in route.Actions.Where(action => !IsOwnBusiness(caller, action, call))) Check(caller, call, route, action);
     }
 
-    /// <param name="caller">Null on a node without security.</param>
-    /// <param name="indices">None for an action on the cluster, or on any one index.</param>
-    /// <exception cref="RestError">403.</exception>
+    /// <param name="caller">The authenticated user, or null if the node has security disabled.</param>
+    /// <param name="indices">The indices to check. Empty for a cluster action, or if a privilege on any index is sufficient.</param>
+    /// <exception cref="RestError">The caller is not authorized (403).</exception>
     public static void Require(Caller? caller, string action, params string[] indices)
     {
         if (caller is null) return;
@@ -38,7 +42,7 @@ internal static class Authorization
         throw Denied(caller, action, $"{Where(refused)}, this action is granted by the {kind} privileges [{granting}]");
     }
 
-    /// <summary>For an action on one index, whose name must be no wildcard.</summary>
+    /// <summary>Authorizes an action on a single index, and rejects a wildcard in the index name.</summary>
     public static void RequireOnOne(Caller? caller, string action, string index)
     {
         if (caller is not null && caller.May(action) && (index.Contains('*') || index == "_all"))
@@ -47,7 +51,10 @@ internal static class Authorization
         Require(caller, action, index);
     }
 
-    /// <summary>A denial would be a guess when the simulator does not know all that the caller may do.</summary>
+    /// <summary>
+    /// Throws a "not modelled" error if the simulator does not know all of the caller's privileges. Denying the request could be wrong,
+    /// because a real node might allow it.
+    /// </summary>
     public static void RequireKnownRights(Caller caller)
     {
         if (caller.UnknownRights is { } unknown) throw RestError.NotModelled(unknown);
@@ -60,7 +67,7 @@ internal static class Authorization
     {
         if (Privileges.IsOfCluster(action) || (OfSeveralSteps.Contains(action) && caller.May(action))) Require(caller, action);
         else if (OfOneIndex.Contains(action)) RequireOnOne(caller, action, call["index"]!);
-        // A wildcard needs no more than that: it stands for the indices that the caller may use.
+        // Only explicitly named indices are checked, because a wildcard expands only to indices that the caller may access.
         else Require(caller, action, [.. new IndexChoice(call, route).Named]);
     }
 

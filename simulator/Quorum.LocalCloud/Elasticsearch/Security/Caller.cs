@@ -1,19 +1,22 @@
 namespace Quorum.LocalCloud.Elasticsearch.Security;
 
-/// <summary>The user who sent a request, after the login.</summary>
-/// <param name="Rights">Those of its roles that exist.</param>
+/// <summary>The authenticated user who sent a request.</summary>
+/// <param name="Rights">The definitions of the user's roles. Roles that do not exist are left out.</param>
 public sealed record Caller(string Name, IReadOnlyList<string> Roles, IReadOnlyList<StoredRole> Rights)
 {
-    /// <summary>The API key that it logged in with; null after any other login.</summary>
+    /// <summary>The API key that the caller authenticated with, or null for any other authentication method.</summary>
     internal StoredApiKey? Key { get; init; }
 
-    /// <summary>The owner of a key that has roles of its own. Such a key may do what both may.</summary>
+    /// <summary>
+    /// The owner of the API key, if the key has its own role descriptors. An action must then be allowed by both the descriptors and the
+    /// owner's roles.
+    /// </summary>
     internal Caller? LimitedBy { get; init; }
 
-    /// <summary>The user who logged in and asked to run as this one; null without run-as.</summary>
+    /// <summary>The authenticated user who is impersonating this caller, or null if the request does not use run-as.</summary>
     internal string? RunBy { get; init; }
 
-    /// <summary>As a refusal names the caller.</summary>
+    /// <summary>The text that identifies the caller in an authorization error.</summary>
     internal string Description
     {
         get
@@ -25,13 +28,16 @@ public sealed record Caller(string Name, IReadOnlyList<string> Roles, IReadOnlyL
         }
     }
 
-    /// <summary>What might give the caller more on a real node than here; null when all its rights are known.</summary>
+    /// <summary>
+    /// A description of a role or name pattern that may grant the caller more privileges on a real node than in the simulator. Null if all
+    /// of the caller's privileges are modelled.
+    /// </summary>
     internal string? UnknownRights
     {
         get
         {
             var role = Roles.FirstOrDefault(ReservedRoles.HasUnknownRights);
-            if (role is not null) return $"the rights of the built-in role {role}";
+            if (role is not null) return $"the privileges of the built-in role {role}";
 
             var patterns = Rights.SelectMany(each => each.Indices.SelectMany(rights => rights.Names).Concat(each.RunAs));
             var pattern = patterns.FirstOrDefault(each => !NamePattern.Of(each).IsModelled);
@@ -39,7 +45,7 @@ public sealed record Caller(string Name, IReadOnlyList<string> Roles, IReadOnlyL
         }
     }
 
-    /// <param name="index">A name; null asks for an action on the cluster, or on any one index.</param>
+    /// <param name="index">The index name. Null for a cluster action, or if a privilege on any index is sufficient.</param>
     public bool May(string action, string? index = null) => RolesGrant(action, index) && (LimitedBy?.May(action, index) ?? true);
 
     internal bool MayRunAs(string user) =>
@@ -47,7 +53,10 @@ public sealed record Caller(string Name, IReadOnlyList<string> Roles, IReadOnlyL
 
     internal bool MayAddFields(string index) => May(Privileges.AddFields, index);
 
-    /// <summary>For the sake of old roles, the privileges that write documents also change mappings, but not a data stream's.</summary>
+    /// <summary>
+    /// Returns whether a write privilege lets the caller update the index's mappings. Elasticsearch allows this for backward compatibility,
+    /// except on data streams.
+    /// </summary>
     private bool MayMapByOldRule(string? index)
     {
         var isOfStream = index is not null && Rest.StreamOf(index) is not null;
@@ -62,11 +71,11 @@ public sealed record Caller(string Name, IReadOnlyList<string> Roles, IReadOnlyL
         return privileges.Any(privilege => Privileges.Grants(privilege, action));
     }
 
-    /// <summary>The privileges on this index, or on any.</summary>
+    /// <summary>Returns the caller's privileges on the index. If the index is null, returns all of the caller's index privileges.</summary>
     private IEnumerable<string> On(string? index) =>
         Rights.SelectMany(role => role.Indices).Where(rights => index is null || Reach(rights, index)).SelectMany(each => each.Privileges);
 
-    /// <summary>Rights on a data stream hold for its backing indices.</summary>
+    /// <summary>Returns whether the privileges apply to the index. Privileges on a data stream also apply to its backing indices.</summary>
     private static bool Reach(StoredIndexRights rights, string index)
     {
         if (!rights.AllowRestrictedIndices && RestrictedIndices.Has(index)) return false;

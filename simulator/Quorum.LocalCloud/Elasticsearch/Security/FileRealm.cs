@@ -4,7 +4,10 @@ using System.Text.RegularExpressions;
 
 namespace Quorum.LocalCloud.Elasticsearch.Security;
 
-/// <summary>The hashes of the file <c>users</c>. Of Elasticsearch's kinds only PBKDF2 is modelled, in the form that 7.17 takes.</summary>
+/// <summary>
+/// Verifies passwords against the hashes in the file realm's <c>users</c> file. Only PBKDF2 hashes are modelled, in the format that
+/// Elasticsearch 7.17 accepts.
+/// </summary>
 internal static partial class FileRealm
 {
     private const int KeyBytes = 32;

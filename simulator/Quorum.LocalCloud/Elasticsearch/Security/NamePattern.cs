@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 
 namespace Quorum.LocalCloud.Elasticsearch.Security;
 
-/// <summary>A name in a role: itself, a wildcard, or one of Lucene's regular expressions between slashes.</summary>
+/// <summary>An index or user name pattern in a role: a literal name, a wildcard, or a Lucene regular expression between slashes.</summary>
 internal sealed partial class NamePattern
 {
     private const int MostKept = 1000;
@@ -18,10 +18,12 @@ internal sealed partial class NamePattern
         IsValid = isValid;
     }
 
-    /// <summary>False for what Elasticsearch refuses to store.</summary>
+    /// <summary>False if Elasticsearch would reject a role that contains this pattern.</summary>
     public bool IsValid { get; }
 
-    /// <summary>False for an expression with an operator that is not translated. Such a pattern matches nothing.</summary>
+    /// <summary>
+    /// False if the regular expression uses an operator that the simulator does not support. Such a pattern matches nothing.
+    /// </summary>
     public bool IsModelled => _matches is not null;
 
     public static NamePattern Of(string text)
@@ -37,7 +39,7 @@ internal sealed partial class NamePattern
         if (text is ['/', .. var expression, '/']) return ReadExpression(expression);
         if (text is ['/', ..]) return new(null, isValid: false);
 
-        // A backslash escapes only in a name that has a wildcard.
+        // A backslash is an escape character only in a name that contains a wildcard.
         var isWildcard = text.AsSpan().ContainsAny('*', '?');
         return new(name => isWildcard ? Privileges.Matches(text, name) : text == name);
     }
@@ -63,13 +65,13 @@ internal sealed partial class NamePattern
         var translated = string.Concat(plain.Groups["part"].Captures.Select(part => Translate(part.Value)));
         try
         {
-            // Alone first: inside the anchors' group, ")(" would pass for balanced.
+            // Validate the expression on its own first. Once it is wrapped in a group, unbalanced parentheses such as ")(" would parse.
             _ = new Regex(translated);
             return new(new Regex($@"\A(?:{translated})\z", RegexOptions.NonBacktracking | RegexOptions.Singleline).IsMatch);
         }
         catch (ArgumentException)
         {
-            // Lucene takes some operators in an odd place as letters, but never an open bracket.
+            // Lucene treats some misplaced operators as literal characters, but always rejects an unclosed parenthesis.
             return new(null, isValid: expression.Count('(') <= expression.Count(')'));
         }
         catch (NotSupportedException)
@@ -85,11 +87,14 @@ internal sealed partial class NamePattern
         _ => part,
     };
 
-    /// <summary><c>~(B)</c> or <c>A&amp;~(B)</c>.</summary>
+    /// <summary>Matches the Lucene expressions <c>~(B)</c> (anything but B) and <c>A&amp;~(B)</c> (A but not B).</summary>
     [GeneratedRegex(@"\A((?<wanted>[^|&~]+)&)?~\((?<unwanted>.*)\)\z")]
     private static partial Regex AllBut();
 
-    /// <summary>The parts that mean the same to Lucene and to .NET, and the three that <see cref="Translate"/> changes.</summary>
+    /// <summary>
+    /// Matches an expression that uses only syntax common to Lucene and .NET, plus the three characters that <see cref="Translate"/>
+    /// converts.
+    /// </summary>
     [GeneratedRegex(
         """
         \A(?<part>

@@ -4,11 +4,12 @@ using Quorum.Declarations.Known;
 namespace Quorum.LocalCloud.Elasticsearch.Security;
 
 /// <summary>
-/// Named privileges and the actions they grant, as far as the modelled calls need them; in Elasticsearch's order, the narrowest first.
+/// Maps named privileges to the actions that they grant, for the modelled APIs only. The privileges are listed in Elasticsearch's order,
+/// from narrowest to broadest.
 /// </summary>
 public static class Privileges
 {
-    /// <summary>A write needs this too when its document has a field that the index does not know yet.</summary>
+    /// <summary>The additional action that a write must be authorized for if its document has a field that is not mapped yet.</summary>
     public const string AddFields = "indices:admin/mapping/auto_put";
 
     private const string Security = "cluster:admin/xpack/security";
@@ -17,7 +18,7 @@ public static class Privileges
     private const string Bulk = "indices:data/write/bulk*";
     private const string Templates = "indices:admin/template/* indices:admin/index_template/*";
 
-    // Patterns of actions; those after "but" are taken out again.
+    // Each privilege has a list of action patterns. Patterns after the word "but" are exclusions.
     private static readonly (string Name, string Actions)[] Known =
     [
         ("monitor_snapshot", SeesSnapshots),
@@ -59,10 +60,15 @@ public static class Privileges
         ("all", "cluster:* indices:*"),
     ];
 
-    /// <summary>Templates belong to the cluster, although their actions are named like those of indices.</summary>
+    /// <summary>
+    /// Returns whether the action needs a cluster privilege. Template actions do, although their names start with <c>indices:</c>.
+    /// </summary>
     public static bool IsOfCluster(string action) => Covers($"cluster:* {Templates}", action);
 
-    /// <summary>A role has privileges by name, or single actions, each with all whose names begin like it.</summary>
+    /// <summary>
+    /// Returns whether a privilege grants the action. A privilege is either a named privilege or an action name. An action name grants
+    /// every action that starts with that name.
+    /// </summary>
     public static bool Grants(string privilege, string action) => privilege.Contains(':')
         ? Matches($"{privilege}*", action)
         : Array.Exists(Known, known =>
@@ -80,7 +86,7 @@ public static class Privileges
         bool InScope(string action) => IsOfCluster(action) ? ofCluster : action.StartsWith(scope, StringComparison.Ordinal);
     }
 
-    /// <summary>The named privileges that grant the action, as Elasticsearch tells who was refused.</summary>
+    /// <summary>Returns the named privileges that grant the action. Elasticsearch lists them in an authorization error.</summary>
     public static IEnumerable<string> Granting(string action) =>
         Known.Where(known => Covers(known.Actions, action)).Select(known => known.Name);
 

@@ -3,12 +3,12 @@ using Quorum.Declarations.Known;
 
 namespace Quorum.LocalCloud.Elasticsearch.Security;
 
-/// <summary>The roles that every cluster has, with their rights to the calls that are modelled.</summary>
+/// <summary>Elasticsearch's built-in roles, with their privileges for the modelled APIs.</summary>
 internal static class ReservedRoles
 {
     private static readonly string[] Reading = ["read", "view_index_metadata"];
 
-    /// <summary>No name that begins with a dot, and no history of lifecycles.</summary>
+    /// <summary>Read access to all indices except ILM history indices and indices whose names start with a dot.</summary>
     private static readonly StoredIndexRights ReadsOrdinaryIndices = new(["/~(([.]|ilm-history-).*)/"], Reading, false);
 
     private static readonly StoredIndexRights ReadsKibanasSolutions =
@@ -16,7 +16,7 @@ internal static class ReservedRoles
 
     private static readonly Dictionary<string, StoredRole> Modelled = new()
     {
-        // Even a superuser only reads Elasticsearch's own indices.
+        // Even a superuser has read-only access to restricted indices.
         [SecurityDocuments.SuperuserRole] = new(["all"], [new(["*"], ["all"], false), new(["*"], ["monitor", .. Reading], true)])
         {
             RunAs = ["*"],
@@ -29,7 +29,10 @@ internal static class ReservedRoles
         ["kibana_admin"] = new([], []),
     };
 
-    /// <summary>A real cluster gives these more, as it does the roles that are in neither list.</summary>
+    /// <summary>
+    /// Built-in roles that have more privileges on a real cluster than in the simulator. The same is true of built-in roles that this class
+    /// does not define.
+    /// </summary>
     private static readonly Dictionary<string, StoredRole> PartlyModelled = new()
     {
         ["editor"] = Modelled["viewer"],
@@ -42,7 +45,7 @@ internal static class ReservedRoles
 
     public static IReadOnlyDictionary<string, StoredRole> All { get; } = BuiltIns.Roles.Concat(Deprecated).ToDictionary(name => name, Of);
 
-    /// <summary>Whether a real cluster may allow this role what the simulator would deny it.</summary>
+    /// <summary>Returns whether the role may have privileges on a real cluster that the simulator does not model.</summary>
     public static bool HasUnknownRights(string name) => All.ContainsKey(name) && !Modelled.ContainsKey(name);
 
     private static StoredRole Of(string name)

@@ -1,6 +1,6 @@
 namespace Quorum.LocalCloud.Elasticsearch.Security;
 
-/// <summary>Elasticsearch's and Kibana's own indices. A role reaches them only with <c>allow_restricted_indices</c>.</summary>
+/// <summary>The system indices of Elasticsearch and Kibana. A role can access them only with <c>allow_restricted_indices</c>.</summary>
 internal static class RestrictedIndices
 {
     private static readonly string[] Patterns =

@@ -6,12 +6,15 @@ using Quorum.Models.Elasticsearch;
 
 namespace Quorum.LocalCloud.Elasticsearch.Security;
 
-/// <summary>A user of the native realm as it is kept: with a hash of the password, never the password.</summary>
+/// <summary>A stored user of the native realm. Only a hash of the password is stored.</summary>
 public sealed record StoredUser(string Salt, string Hash, IReadOnlyList<string> Roles, bool Enabled)
 {
     private const int SaltBytes = 16, HashBytes = 32;
 
-    /// <summary>A low number, because all simulated nodes share one machine. Only the owner can read the file with the hashes.</summary>
+    /// <summary>
+    /// The PBKDF2 iteration count. It is low because all simulated nodes share one machine. The file that contains the hashes is readable
+    /// only by its owner.
+    /// </summary>
     private const int Rounds = 10_000;
 
     public JsonNode? Metadata { get; init; }
@@ -37,12 +40,12 @@ public sealed record StoredRole(IReadOnlyList<string> Cluster, IReadOnlyList<Sto
 
     public string? Description { get; init; }
 
-    /// <summary>Only kept and shown: no modelled call is decided by it.</summary>
+    /// <summary>The application privileges. They are stored and returned, but no modelled API uses them for authorization.</summary>
     public JsonNode? Applications { get; init; }
 
     public IReadOnlyList<string> RunAs { get; init; } = [];
 
-    /// <summary>Only kept, like the two that follow.</summary>
+    /// <summary>The global privileges. Like the remote index and remote cluster privileges, they are stored but have no effect.</summary>
     public JsonNode? Global { get; init; }
 
     public JsonNode? RemoteIndices { get; init; }
@@ -50,23 +53,29 @@ public sealed record StoredRole(IReadOnlyList<string> Cluster, IReadOnlyList<Sto
     public JsonNode? RemoteCluster { get; init; }
 }
 
-/// <summary>Users and roles in the cluster's state, where every node finds them.</summary>
+/// <summary>The users and roles. The simulator stores them in the cluster state, so that every node can read them.</summary>
 public static class SecurityDocuments
 {
     public const string Elastic = "elastic", SuperuserRole = "superuser";
 
-    /// <summary>Simulated nodes make this index only on request. From then on, users and roles are away whenever it is.</summary>
+    /// <summary>
+    /// The security index, which simulated nodes create only on request. Once the index exists, users and roles are unavailable whenever
+    /// the index is unavailable.
+    /// </summary>
     public const string Index = ".security-7";
 
     private static readonly JsonSerializerOptions Json = new() { PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower };
 
-    /// <summary>Each request needs its user and their roles, so a stored text is parsed only once.</summary>
+    /// <summary>Caches parsed users and roles, because every request needs them.</summary>
     private static readonly ConditionalWeakTable<string, object> Parsed = [];
 
-    /// <summary>The metadata of what is built in.</summary>
+    /// <summary>The metadata of built-in users and roles.</summary>
     public static JsonObject Reserved => new() { ["_reserved"] = true };
 
-    /// <summary>Until its password is first changed, <c>elastic</c> has the bootstrap password. The others have none.</summary>
+    /// <summary>
+    /// The built-in users. Until their passwords are changed, <c>elastic</c> has the bootstrap password and the other users have no
+    /// password.
+    /// </summary>
     public static IReadOnlyDictionary<string, StoredUser> BuiltInUsers { get; } = new Dictionary<string, StoredUser>
     {
         [Elastic] = Unset(SuperuserRole),

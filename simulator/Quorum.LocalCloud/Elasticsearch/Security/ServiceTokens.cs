@@ -5,19 +5,19 @@ using Quorum.Models.Elasticsearch;
 
 namespace Quorum.LocalCloud.Elasticsearch.Security;
 
-/// <summary>Tokens of the one service account that is modelled. They are kept with the users, as hashes.</summary>
+/// <summary>The tokens of <c>elastic/kibana</c>, the only modelled service account. Their hashes are stored with the users.</summary>
 internal static class ServiceTokens
 {
     public const string Account = "elastic/kibana", IdPrefix = $"service_account_token-{Account}/";
 
     private const int SecretBytes = 16;
 
-    /// <summary>A token begins with four bytes that tell its kind and its format.</summary>
+    /// <summary>The prefix of a decoded token. The first four bytes identify the token's type and format.</summary>
     private const string Beginning = $"\0\u0001\0\u0001{Account}/";
 
     private static readonly StoredRole Rights = new(["monitor"], [new([".kibana*"], ["all"], true)]);
 
-    /// <returns>The token, and the document that knows it again.</returns>
+    /// <returns>The token, and the document to store so that the token can be verified later.</returns>
     public static (string Value, object Document) Make(string name)
     {
         var secret = Base64Url.EncodeToString(RandomNumberGenerator.GetBytes(SecretBytes));
