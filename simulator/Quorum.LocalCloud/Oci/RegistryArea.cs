@@ -27,7 +27,7 @@ internal sealed class RegistryArea(World world, RegistryStore store, RegistryTok
         world.Set<IImageLookup>(world.Get<RegistryImages>());
         app.Map("/v2/{**path}", new RegistryArea(world, store, tokens).HandleAsync);
         var removed = blobs.RemoveOrphans(store.Referenced());
-        if (removed > 0) world.Log.Write($"{removed} blobs that nothing refers to were removed");
+        if (removed > 0) world.Log.Write($"the registry removed {removed} unreferenced blobs");
     }
 
     /// <summary>The blob's bytes with the headers of the protocol, whole or a range.</summary>
@@ -72,7 +72,7 @@ internal sealed class RegistryArea(World world, RegistryStore store, RegistryTok
             [.. var parts, "manifests", var tag] => (parts, "manifests", tag),
             [.. var parts, "tags", "list"] => (parts, "tags", ""),
             [.. var parts, "referrers", var digest] => (parts, "referrers", digest),
-            _ => throw new OciException(404, "UNSUPPORTED", $"/v2/{path} is no path that the embedded registry knows."),
+            _ => throw new OciException(404, "UNSUPPORTED", $"The embedded registry does not support the path /v2/{path}."),
         };
         var repository = string.Join('/', name);
         if (!RegistryLimits.IsRepository(repository))

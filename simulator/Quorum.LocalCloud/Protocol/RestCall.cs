@@ -4,15 +4,15 @@ using Microsoft.AspNetCore.Http;
 
 namespace Quorum.LocalCloud.Protocol;
 
-/// <summary>Reads a call of S3 or Route 53. These services name the operation by method, path and query.</summary>
+/// <summary>Parses a request to S3 or Route 53. These services identify the operation by HTTP method, path and query string.</summary>
 internal static class RestCall
 {
     public const string S3 = "s3", Route53 = "route53";
 
-    /// <summary>These fields stand beside those of the query.</summary>
+    /// <summary>The field names under which the request's path and body are added to its query parameters.</summary>
     public const string Path = "(path)", Content = "(content)";
 
-    /// <returns>Null when the request is signed for another service.</returns>
+    /// <returns>The service that the request is signed for, or null if it is neither S3 nor Route 53.</returns>
     public static string? ServiceOf(HttpRequest request)
     {
         var header = request.Headers.Authorization.ToString();

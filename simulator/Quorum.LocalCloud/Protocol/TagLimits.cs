@@ -3,12 +3,13 @@ using System.Text.RegularExpressions;
 
 namespace Quorum.LocalCloud.Protocol;
 
-/// <summary>Reads tags, and holds them to the limits that ECS, IAM and SSM have in their API models.</summary>
+/// <summary>Reads tags and validates them against the limits in the API models of ECS, IAM and SSM.</summary>
 internal static partial class TagLimits
 {
     private const int MostTags = 50, LongestKey = 128, LongestValue = 256;
 
-    /// <param name="holder">A call or a resource. The services differ in the case of these names.</param>
+    /// <param name="holder">The request or resource that has the tags. Field names are capitalized in some services and not in
+    /// others.</param>
     public static List<(string Key, string Value)> TagsOf(JsonNode holder) => (holder["tags"] ?? holder["Tags"]) switch
     {
         JsonObject map => [.. map.Select(tag => (tag.Key, $"{tag.Value}"))],
@@ -16,7 +17,7 @@ internal static partial class TagLimits
         _ => [],
     };
 
-    /// <returns>Null when AWS takes the tags.</returns>
+    /// <returns>The reason why AWS would reject the tags, or null if they are valid.</returns>
     public static string? Problem(List<(string Key, string Value)> tags)
     {
         if (tags.Count > MostTags) return $"A resource can have {MostTags} tags.";

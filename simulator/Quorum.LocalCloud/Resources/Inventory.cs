@@ -7,56 +7,64 @@ using Quorum.LocalCloud.Protocol;
 
 namespace Quorum.LocalCloud.Resources;
 
-/// <summary>What one version of a launch template starts.</summary>
-/// <param name="Content">Hash of its inputs, its own tags left out: they make no version.</param>
-/// <param name="Profile">Instance profile's name; empty for an instance without one.</param>
-/// <param name="Capabilities">What its ECS agent registers; null when that is not known.</param>
-/// <param name="ReportsBytes">Whether its start-up script has <c>DiskUsedBytes</c> and the metrics that came with it.</param>
+/// <summary>The instance configuration in one version of a launch template.</summary>
+/// <param name="Content">A hash of the template's inputs, excluding its own tags, because changing those tags creates no new
+/// version.</param>
+/// <param name="Profile">The name of the instance profile, or empty if there is none.</param>
+/// <param name="Capabilities">The capabilities that the ECS agent registers, or null if they are unknown.</param>
+/// <param name="ReportsBytes">Whether the start-up script publishes <c>DiskUsedBytes</c> and the metrics that were introduced with
+/// it.</param>
 public sealed record TemplateVersion(
     long Number, string Content, string Type, string ImageId, string Profile, string[]? Capabilities = null, bool ReportsBytes = false)
 {
-    /// <summary>Whether its start-up script tells the age of each repository's snapshots in minutes.</summary>
+    /// <summary>Whether the start-up script reports the age of each repository's snapshots in minutes.</summary>
     public bool ReportsMinutes { get; init; }
 }
 
-/// <param name="Versions">From 1; the last one is the default, as infra/ wants it.</param>
+/// <param name="Versions">The template's versions, numbered from 1. The latest is the default version, as configured in infra/.</param>
 public sealed record InventoryTemplate(
     string Id, string Name, SortedDictionary<string, string> Tags, DateTimeOffset CreatedAt, List<TemplateVersion> Versions)
 {
     public TemplateVersion Latest => Versions[^1];
 }
 
-/// <summary>What an Auto Scaling group of one instance starts next.</summary>
+/// <summary>The settings with which a single-instance Auto Scaling group launches its next instance.</summary>
 public sealed record GroupTemplate(string TemplateId, long Version)
 {
-    /// <summary>Of the Auto Scaling group; null in a state that is older than this property.</summary>
+    /// <summary>The name of the Auto Scaling group. Null in state that was saved before this property existed.</summary>
     public string? Name { get; init; }
 
-    /// <summary>Subnet → zone: where it may start.</summary>
+    /// <summary>The subnets in which the group can launch an instance, each mapped to its Availability Zone.</summary>
     public SortedDictionary<string, string> Subnets { get; init; } = [];
 
-    /// <summary>The instance types that it tries in turn; null when it takes the template's.</summary>
+    /// <summary>The instance types that the group tries, in order. Null if the group uses the launch template's type.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string[]? Types { get; init; }
 
-    /// <summary>Its desired capacity is 0.</summary>
+    /// <summary>Whether the group's desired capacity is 0.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsEmpty { get; init; }
 
-    /// <summary>The On-Demand percentage of its mixed policy. States up to format 6 lack it, and their releases sent 0.</summary>
+    /// <summary>
+    /// The On-Demand percentage of the group's mixed instances policy. It is absent from state saved in format 6 or earlier. The releases
+    /// that used those formats set it to 0.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? OnDemandShare { get; init; }
 
-    /// <summary>Auto Scaling rounds the number of On-Demand instances up, so only a share of 0 gives one Spot instance.</summary>
+    /// <summary>
+    /// Whether the group's instance is a Spot instance. Auto Scaling rounds the number of On-Demand instances up, so this happens only at
+    /// 0% On-Demand.
+    /// </summary>
     internal bool LaunchesSpot => Types is not null && OnDemandShare is null or 0;
 
-    /// <summary>A target group that is attached to it was deleted, so every launch fails.</summary>
+    /// <summary>Whether a target group attached to the Auto Scaling group was deleted, which causes every launch to fail.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool LacksTargetGroup { get; init; }
 }
 
-/// <summary>One EC2 instance, of an Auto Scaling group. A slot's instance is also a container instance of its cluster.</summary>
-/// <param name="Slot">Empty for others, e.g. the bastion.</param>
+/// <summary>An EC2 instance in an Auto Scaling group. A slot's instance is also an ECS container instance.</summary>
+/// <param name="Slot">The name of the slot. Empty for an instance that belongs to no slot, such as the bastion.</param>
 public sealed record InventoryInstance(
     string Id, string Name, string Slot, string Cluster, string Zone, string SubnetId, string Address, DateTimeOffset LaunchedAt,
     SortedDictionary<string, string> Tags)
@@ -83,7 +91,9 @@ public sealed record InventoryInstance(
 
     public bool Runs => State == Running;
 
-    /// <summary>The key of its group: of the slot, or of the instance's name.</summary>
+    /// <summary>
+    /// The key of the instance's Auto Scaling group. It is derived from the slot name or, if there is no slot, the instance name.
+    /// </summary>
     public string Group => Resources.Site.Key(Site, Slot.Length > 0 ? Slot : Name);
 
     public InventoryInstance From(string templateId, TemplateVersion version) => this with
@@ -95,7 +105,7 @@ public sealed record InventoryInstance(
         Profile = version.Profile,
     };
 
-    /// <summary>Its own tags and those that EC2 adds for the launch template.</summary>
+    /// <summary>Returns the instance's own tags and the launch template tags that EC2 adds.</summary>
     public SortedDictionary<string, string> AllTags() => new(Tags, StringComparer.Ordinal)
     {
         ["aws:ec2launchtemplate:id"] = TemplateId,
@@ -110,18 +120,18 @@ public sealed record InventoryVolume(
     /// <inheritdoc cref="Resources.Site.Number"/>
     public int Site { get; init; }
 
-    /// <summary>Null for a volume that was made empty.</summary>
+    /// <summary>The EBS snapshot that the volume was created from, or null if it was created empty.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public EbsSnapshot? Origin { get; init; }
 
-    /// <summary>The key of its slot's group.</summary>
+    /// <summary>The key of the Auto Scaling group of the volume's slot.</summary>
     internal string Group => Resources.Site.Key(Site, Slot);
 }
 
 public sealed record EbsSnapshot(string Id, DateTimeOffset StartedAt);
 
 /// <summary>A network load balancer with its one listener and target group.</summary>
-/// <param name="Slots">The keys of the groups that register each instance they start.</param>
+/// <param name="Slots">The keys of the Auto Scaling groups that register their instances as targets.</param>
 public sealed record InventoryBalancer(
     int Port, int TargetPort, int CheckPort, int CheckSeconds, int Threshold, IReadOnlyList<string> Slots)
 {
@@ -129,7 +139,7 @@ public sealed record InventoryBalancer(
         other is not null && this with { Slots = other.Slots } == other && Slots.SequenceEqual(other.Slots);
 }
 
-/// <summary>The EC2 resources of the account. A slot is known by its <see cref="Site.Key(string)"/>.</summary>
+/// <summary>The EC2 resources of the account. Slots are identified by <see cref="Site.Key(string)"/>.</summary>
 public sealed class Inventory(World world) : IStatePart
 {
     private const int BalancerHost = 10, FirstHost = 11, LastHost = 254, HashBytes = 8;
@@ -143,16 +153,19 @@ public sealed class Inventory(World world) : IStatePart
 
     public List<InventoryTemplate> Templates => _all.Templates;
 
-    /// <summary>Slot, or name of another group → what it starts next.</summary>
+    /// <summary>The launch settings of each Auto Scaling group, keyed by slot, or by name if the group belongs to no slot.</summary>
     public SortedDictionary<string, GroupTemplate> Groups => _all.Groups;
 
-    /// <summary>The URNs that a release up to format 4 has applied. It is empty once the account has learned its resources.</summary>
+    /// <summary>
+    /// The URNs of the resources applied by releases that used state format 4 or earlier. Empty once the account has its own record of
+    /// those resources.
+    /// </summary>
     public SortedDictionary<string, string> Applied => _all.Applied;
 
-    /// <summary>By their numbers.</summary>
+    /// <summary>Each stack's part of the account, indexed by site number.</summary>
     public IReadOnlyList<Site> Sites => [_all, .. _all.LaterSites];
 
-    /// <summary>A stack gets its site when it is first asked for, and keeps it.</summary>
+    /// <summary>Returns the stack's part of the account (its site). The site is assigned on first use and never changes.</summary>
     public Site SiteOf(string stack)
     {
         if (Sites.FirstOrDefault(site => site.Stack == stack) is { } known) return known;
@@ -165,27 +178,30 @@ public sealed class Inventory(World world) : IStatePart
 
     public Site SiteOfInstance(string id) => Sites[Instances.Find(instance => instance.Id == id)?.Site ?? 0];
 
-    /// <summary>The running instances of a site's slots.</summary>
+    /// <summary>Returns the running instances of one stack's slots.</summary>
     public IEnumerable<InventoryInstance> SlotsOf(Site site) =>
         Instances.Where(instance => instance.Site == site.Number && instance.Slot.Length > 0 && instance.Runs);
 
-    /// <summary>The running instances of a site's slots whose names are in its private zone.</summary>
+    /// <summary>Returns one stack's running slot instances that have a DNS record in its private hosted zone.</summary>
     public IEnumerable<InventoryInstance> NamedSlotsOf(Site site) => SlotsOf(site).ExceptBy(site.UnnamedInstances ?? [], each => each.Id);
 
-    /// <summary>A later site's balancer takes its address as a slot does.</summary>
+    /// <summary>
+    /// Returns the address of a stack's load balancer. The first stack has a fixed address. Later stacks get theirs from the same pool as
+    /// slots.
+    /// </summary>
     public string BalancerAddressOf(Site site) => site.Number == 0 ? Address(BalancerHost) : AddressOf(site.Key("balancer"));
 
     public IEnumerable<string> FargateAddresses => Enumerable.Range(1, BalancerHost - 1).Select(Address);
 
     public void Changed() => world.State.Changed(Name);
 
-    /// <summary>Zones in which nothing new starts.</summary>
+    /// <summary>The Availability Zones in which nothing can be launched.</summary>
     public SortedSet<string> ClosedZones => _all.ClosedZones;
 
-    /// <summary>The running instance of a slot or another group; null when there is none now.</summary>
+    /// <summary>Returns the running instance of a slot or another Auto Scaling group, or null if none is running.</summary>
     public InventoryInstance? InstanceOf(string group) => Instances.Find(instance => instance.Group == group && instance.Runs);
 
-    /// <summary>The right to do something with one instance; its tags are conditions.</summary>
+    /// <summary>Returns the IAM permission required for an action on an instance, with the instance's tags as condition keys.</summary>
     /// <param name="tagKey">Prefix of the tags' condition keys, e.g. <c>aws:ResourceTag/</c>.</param>
     public Right RightOn(string instanceId, string region, string action, string tagKey)
     {
@@ -197,8 +213,8 @@ public sealed class Inventory(World world) : IStatePart
     }
 
     /// <summary>
-    /// The slot's loopback address, 127.A.B.C. A and B come from the folder's path, so that two worlds do not share addresses. C is never
-    /// reused: an address stays with its slot.
+    /// Returns the slot's loopback address, 127.A.B.C. A and B are derived from the path of the state folder, so that two embedded AWS
+    /// processes do not share addresses. C is assigned to the slot permanently and is never reused.
     /// </summary>
     public string AddressOf(string slot)
     {
@@ -206,21 +222,21 @@ public sealed class Inventory(World world) : IStatePart
         return Address(FirstHost + index);
     }
 
-    /// <summary>Whether these slots and all earlier ones fit into the network.</summary>
+    /// <summary>Returns whether the network has enough addresses for these slots and all previously created slots.</summary>
     public bool HasAddressesFor(IEnumerable<string> slots) => _all.SlotIndexes.Keys.Union(slots).Count() <= LastHost - FirstHost + 1;
 
     private string Address(int host) => $"{Relocation.NetworkOf(world.Folder)}{host}";
 
     public string VolumeFolder(string slot) => Path.Combine(world.Folder, "volumes", slot);
 
-    /// <summary>An id as EC2 makes them, the same for the same mock id in this world.</summary>
+    /// <summary>Returns an id in EC2's format. Within one embedded AWS, the same mock id always produces the same result.</summary>
     public string IdFor(string prefix, string? mockId)
     {
         var hash = SHA256.HashData(Encoding.UTF8.GetBytes($"{_all.Origin ?? world.Folder}\n{mockId}"));
         return $"{prefix}-0{Convert.ToHexStringLower(hash.AsSpan(0, HashBytes))}";
     }
 
-    /// <summary>A new id, for what is replaced by another of its kind.</summary>
+    /// <summary>Returns a new random id for a replacement resource.</summary>
     public string NewId(string prefix) => $"{prefix}-0{world.Random.NextUInt64():x16}";
 
     public void Write(Utf8JsonWriter writer) => JsonSerializer.Serialize(writer, _all);
@@ -230,13 +246,16 @@ public sealed class Inventory(World world) : IStatePart
         _all = json.Deserialize<Contents>() ?? throw new JsonException("it is empty");
         _all.Origin ??= world.State.Relocation?.FormerFolders.FirstOrDefault();
 
-        // States up to format 6 know no purchase option. On AWS, their groups with a mixed policy have Spot instances.
+        // State saved in format 6 or earlier does not record whether an instance is Spot. On AWS, the releases that used those formats
+        // launched Spot instances in every group with a mixed instances policy.
         foreach (var (index, instance) in Instances.Index().ToList())
             if (Groups.GetValueOrDefault(instance.Group) is { LaunchesSpot: true, OnDemandShare: null })
                 Instances[index] = instance with { IsSpot = true };
     }
 
-    /// <summary>It is also the first site, whose properties released states have in this place.</summary>
+    /// <summary>
+    /// The saved inventory. It also holds the first stack's properties, because earlier releases saved them at the top level.
+    /// </summary>
     private sealed class Contents : Site
     {
         public List<InventoryInstance> Instances { get; init; } = [];
@@ -248,7 +267,9 @@ public sealed class Inventory(World world) : IStatePart
         public SortedSet<string> ClosedZones { get; init; } = [];
         public List<Site> LaterSites { get; init; } = [];
 
-        /// <summary>The first folder of state that has moved: ids are derived from it, and must stay.</summary>
+        /// <summary>
+        /// The original path of the state folder, if the folder has moved. Resource ids are derived from this path and must not change.
+        /// </summary>
         public string? Origin { get; set; }
     }
 }

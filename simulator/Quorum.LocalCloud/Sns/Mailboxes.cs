@@ -2,7 +2,7 @@ using Quorum.LocalCloud.Foundation;
 
 namespace Quorum.LocalCloud.Sns;
 
-/// <summary>Nothing leaves this machine: each address has a file, and its mails are added to that.</summary>
+/// <summary>Delivers email by appending it to a local file for each address. Nothing leaves this machine.</summary>
 internal static class Mailboxes
 {
     public const string Folder = "mail";

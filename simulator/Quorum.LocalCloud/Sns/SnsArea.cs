@@ -5,7 +5,7 @@ using Quorum.LocalCloud.Protocol;
 
 namespace Quorum.LocalCloud.Sns;
 
-/// <summary>SNS, as far as alarms need it: the list of subscriptions, and the links that confirm and end one.</summary>
+/// <summary>The part of SNS that alarms need: the list of subscriptions, and the confirmation and unsubscribe links.</summary>
 internal static class SnsArea
 {
     public const string ConfirmationPath = "/sns/confirmation", UnsubscribePath = "/sns/unsubscribe";
@@ -24,15 +24,15 @@ internal static class SnsArea
         operations.Add(AwsXml.Sns, "ListSubscriptionsByTopic", call => List(store, call));
 
         MapLink(ConfirmationPath, "Token", store.Confirm, "The subscription is confirmed.");
-        MapLink(UnsubscribePath, "SubscriptionArn", store.Unsubscribe, "The subscription has ended.");
+        MapLink(UnsubscribePath, "SubscriptionArn", store.Unsubscribe, "You are unsubscribed.");
 
-        // As on AWS, the link alone is the proof. Whoever reads the mail has no key to sign with.
+        // As on AWS, the link requires no signature, because the recipient of the email has no AWS credentials.
         void MapLink(string path, string field, Func<string, bool> act, string done) => app.MapGet(path, async context =>
         {
             var isDone = world.Do(() => act($"{context.Request.Query[field]}"));
             await world.State.SavedAsync();
             context.Response.StatusCode = isDone ? StatusCodes.Status200OK : StatusCodes.Status400BadRequest;
-            var text = isDone ? done : "This link is wrong, used or too old.";
+            var text = isDone ? done : "This link is invalid, has expired or has already been used.";
             await context.Response.WriteAsync($"{text}\n", context.RequestAborted);
         });
     }

@@ -3,8 +3,8 @@ using Quorum.LocalCloud.Iam;
 
 namespace Quorum.LocalCloud.Sns;
 
-/// <param name="Policy">Null for SNS's default, which admits the account's own alarms.</param>
-/// <param name="KeyPolicy">Null when the topic is not encrypted.</param>
+/// <param name="Policy">The topic policy. Null means the SNS default, which allows alarms in the same account to publish.</param>
+/// <param name="KeyPolicy">The policy of the topic's KMS key, or null if the topic is not encrypted.</param>
 internal sealed record Topic(string Arn, string? Policy, string? KeyPolicy)
 {
     /// <returns>Why CloudWatch cannot publish this alarm, or null when it can.</returns>
@@ -29,5 +29,5 @@ internal sealed record Topic(string Arn, string? Policy, string? KeyPolicy)
 
 internal sealed record Recipient(string Topic, string Protocol, string Endpoint);
 
-/// <param name="Token">Confirms the subscription. It is null once that is done.</param>
+/// <param name="Token">The confirmation token, or null once the subscription is confirmed.</param>
 internal sealed record Subscription(Recipient To, string Arn, DateTimeOffset Made, string? Token);

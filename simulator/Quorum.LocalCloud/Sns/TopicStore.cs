@@ -4,7 +4,7 @@ using Quorum.LocalCloud.Foundation;
 
 namespace Quorum.LocalCloud.Sns;
 
-/// <summary>The topics of the applied graph, and their subscriptions.</summary>
+/// <summary>The deployed SNS topics and their subscriptions.</summary>
 internal sealed class TopicStore(World world) : IStatePart
 {
     public const string NoSuchTopic = "Topic does not exist";
@@ -23,7 +23,7 @@ internal sealed class TopicStore(World world) : IStatePart
     public List<Subscription> SubscriptionsOf(string topic) =>
         _subscriptions.FindAll(each => each.To.Topic == topic && !HasExpired(each));
 
-    /// <summary>From now on there are these topics and no others. A new recipient is asked to confirm.</summary>
+    /// <summary>Replaces all topics with the given list, and sends a confirmation request to each new recipient.</summary>
     public void Replace(List<Topic> topics, List<Recipient> recipients)
     {
         if (topics.Count == 0 && _topics.Count == 0) return;
@@ -39,11 +39,11 @@ internal sealed class TopicStore(World world) : IStatePart
         world.State.Changed(Name);
     }
 
-    /// <summary>Returns false when a subscription to one of these topics has expired.</summary>
+    /// <summary>Returns false if the recipient's topic exists but the subscription has expired or was removed.</summary>
     public bool Keeps(Recipient recipient) =>
         Find(recipient.Topic) is null || _subscriptions.Exists(each => each.To == recipient && !HasExpired(each));
 
-    /// <returns>False when the token is wrong, used or too old.</returns>
+    /// <returns>False if the token is invalid, has expired or has already been used.</returns>
     public bool Confirm(string token)
     {
         var at = _subscriptions.FindIndex(each => each.Token == token && !HasExpired(each));
@@ -63,7 +63,7 @@ internal sealed class TopicStore(World world) : IStatePart
         return true;
     }
 
-    /// <returns>Why the topic refused, or null. A message that nobody gets is no failure to SNS.</returns>
+    /// <returns>The reason why publishing failed, or null on success. SNS reports success even if the topic has no subscribers.</returns>
     public string? PublishAlarm(string topicArn, string alarmArn, string subject, string text)
     {
         if (Find(topicArn) is not { } topic) return NoSuchTopic;

@@ -19,7 +19,7 @@ internal static partial class BastionCli
         try
         {
             if (context.Request.Headers[BastionShell.TokenHeader] != shell.Token)
-                throw new AwsException("AccessDenied", "only the embedded bastion's shell may ask here", Forbidden);
+                throw new AwsException("AccessDenied", "only the embedded bastion's shell can call this endpoint", Forbidden);
             var form = await context.Request.ReadFormAsync(context.RequestAborted);
             var instance = $"{context.Request.Query["instance"]}";
             text = world.Do(() => Answer(world, instance, [.. form["argument"].Select(argument => argument ?? "")]));

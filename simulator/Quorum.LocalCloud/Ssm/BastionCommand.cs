@@ -26,11 +26,11 @@ internal static partial class BastionCommand
     public static string? Refusal(string text, IReadOnlyCollection<string> hosts)
     {
         if (Values(text) is not { } values)
-            return "it is not the script of Quorum's ssm access, and the embedded bastion runs no other";
+            return "the embedded bastion runs only the script that Quorum sends for ssm access";
         foreach (var line in values.Split('\n', StringSplitOptions.RemoveEmptyEntries))
         {
             if (Assignment.Match(line) is not { Success: true } match)
-                return $"the line {line[..Math.Min(line.Length, 40)]} is no value of Quorum's ssm access";
+                return $"the line {line[..Math.Min(line.Length, 40)]} does not set a variable of Quorum's ssm access script";
             var value = match.Groups["value"].Value;
             var refused = match.Groups["name"].Value switch
             {
@@ -47,7 +47,7 @@ internal static partial class BastionCommand
             var name = match.Groups["name"].Value;
             var why = name == "url"
                 ? $"the bastion reaches the nodes on port {HttpPort} only: {string.Join(", ", hosts)}"
-                : "not a value of Quorum's ssm access";
+                : "Quorum's ssm access script does not accept this value";
             return $"q_{name} = {value[..Math.Min(value.Length, 80)]}: {why}";
         }
         return null;

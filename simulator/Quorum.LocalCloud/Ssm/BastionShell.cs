@@ -8,20 +8,20 @@ using Quorum.LocalCloud.Resources;
 namespace Quorum.LocalCloud.Ssm;
 
 /// <summary>
-/// Runs a command as the bastion, or as a slot in its place: a real shell with real Python or curl in a home of its own. Two things of AWS
-/// are played: the VPC (the slots' names are resolved, and this process is the proxy) and the AWS CLI (a program that asks this process,
-/// with the instance's role).
+/// Runs a command as the bastion would, or as a slot's instance that substitutes for the bastion. It uses a real shell with real Python or
+/// curl, in a separate home directory. The VPC is simulated by resolving slot names and using this process as a proxy. The AWS CLI is
+/// simulated by a script that calls this process with the instance's role.
 /// </summary>
 internal sealed class BastionShell(World world)
 {
     public const string TokenHeader = "X-Quorum-Bastion";
 
-    /// <summary>Known to this process and its shells only; who has it acts as an instance's role.</summary>
+    /// <summary>A secret that lets its holder act with an instance's role. Only this process and its shells know it.</summary>
     public string Token { get; } = Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(16));
 
     private string Home => Path.Combine(world.Folder, "bastion");
 
-    /// <summary>Slot's private name → loopback address, in the network of an instance. It reaches no other cluster.</summary>
+    /// <summary>Returns the private DNS names and loopback addresses that an instance can reach. Other clusters are not included.</summary>
     public static IReadOnlyList<(string Name, string Address)> Nodes(World world, string instanceId) =>
         Nodes(world, world.Get<Inventory>().SiteOfInstance(instanceId));
 
@@ -42,7 +42,7 @@ internal sealed class BastionShell(World world)
         IReadOnlyList<(string Name, string Address)> nodes,
         CancellationToken stop)
     {
-        if (world.Options.Machine is not null) throw new IOException("A shell cannot reach nodes that are in memory.");
+        if (world.Options.Machine is not null) throw new IOException("A shell cannot connect to nodes that are simulated in memory.");
 
         Prepare(nodes);
         var start = new ProcessStartInfo("/bin/sh", ["-s"])
@@ -52,7 +52,7 @@ internal sealed class BastionShell(World world)
             RedirectStandardError = true,
             WorkingDirectory = Home,
         };
-        // Nothing of this process's environment: no proxy, no keys of the user's.
+        // The shell must not inherit this process's environment, which may contain proxy settings and the user's credentials.
         start.Environment.Clear();
         start.Environment["PATH"] = $"{Path.Combine(Home, "bin")}:/usr/local/bin:/usr/bin:/bin";
         start.Environment["HOME"] = Home;
@@ -74,8 +74,11 @@ internal sealed class BastionShell(World world)
         return (shell.ExitCode, await output, await error);
     }
 
-    /// <summary>On AWS a target's connection hangs whenever the load balancer picks that same target. Here it times out at once.</summary>
-    /// <returns>The address of the balancer whose target the instance is, or null.</returns>
+    /// <summary>
+    /// Finds the load balancer that an instance cannot reliably connect to. On AWS, a connection from a target hangs when the load balancer
+    /// routes it back to the same target. In the simulator, it times out immediately.
+    /// </summary>
+    /// <returns>The address of the load balancer that has the instance as a target, or null.</returns>
     private string? BalancerOf(string instanceId)
     {
         var inventory = world.Get<Inventory>();
@@ -84,7 +87,7 @@ internal sealed class BastionShell(World world)
         return isTarget ? inventory.BalancerAddressOf(site) : null;
     }
 
-    /// <summary>Python's connections go to the nodes through the proxy, and nowhere else.</summary>
+    /// <summary>Returns Python code that routes connections to the nodes through the proxy and rejects all other destinations.</summary>
     private string Sockets(string instanceId, IReadOnlyList<(string Name, string Address)> nodes)
     {
         var addresses = nodes.SelectMany(node => new[] { node, (Name: node.Address, node.Address) }).DistinctBy(node => node.Name);
@@ -107,7 +110,10 @@ internal sealed class BastionShell(World world)
             """;
     }
 
-    /// <summary>For the script of earlier releases. A node that refuses is exit code 7, as without a proxy.</summary>
+    /// <summary>
+    /// Returns a curl wrapper for the shell script of earlier releases. If a node refuses the connection, the wrapper exits with code 7, as
+    /// curl does without a proxy.
+    /// </summary>
     private string Curl(string instanceId)
     {
         var balancer = BalancerOf(instanceId);
@@ -133,7 +139,7 @@ internal sealed class BastionShell(World world)
         }
         catch (InvalidOperationException)
         {
-            // It has ended by itself meanwhile.
+            // The shell has already exited.
         }
     }
 

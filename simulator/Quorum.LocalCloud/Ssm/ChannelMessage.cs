@@ -11,11 +11,11 @@ internal sealed record ChannelMessage(string Type, long Sequence, PayloadKind Ki
 {
     public const string Input = "input_stream_data", Output = "output_stream_data", Acknowledge = "acknowledge", Closed = "channel_closed";
 
-    // Where each field begins. The frame's first number is the place of the payload's length.
+    // The byte offset of each field. The first four bytes of a frame contain the offset of the payload length field.
     private const int TypeAt = 4, VersionAt = 36, CreatedAt = 40, SequenceAt = 48, IdAt = 64, DigestAt = 80, KindAt = 112, LengthAt = 116,
         PayloadAt = 120, HalfAnId = 8;
 
-    /// <exception cref="InvalidDataException">It is no frame, or a damaged one.</exception>
+    /// <exception cref="InvalidDataException">The bytes are not a valid frame.</exception>
     public static ChannelMessage Parse(ReadOnlySpan<byte> frame)
     {
         if (frame.Length < PayloadAt || BinaryPrimitives.ReadInt32BigEndian(frame) != LengthAt)

@@ -53,7 +53,7 @@ internal sealed partial record CommandDocument(string Name, JsonObject Content)
                 ? step
                 : throw new AwsException(
                     "InvalidDocument",
-                    $"The document {Name} is not modelled by the embedded AWS: it has other steps than one {Action} of schema "
+                    $"The document {Name} is not modelled by the embedded AWS: it must have a single {Action} step and use schema "
                         + $"{SchemaVersion}."
                 );
         }

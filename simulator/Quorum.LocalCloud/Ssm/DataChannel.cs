@@ -6,13 +6,18 @@ using System.Text.Json.Nodes;
 
 namespace Quorum.LocalCloud.Ssm;
 
-/// <summary>The agent's side of one session's WebSocket: the handshake, then numbered and acknowledged messages both ways.</summary>
+/// <summary>
+/// The SSM agent's side of a session's WebSocket. After the handshake, both sides send numbered messages and acknowledge them.
+/// </summary>
 internal sealed class DataChannel(WebSocket socket, PortSession session)
 {
     private const int PayloadBytes = 1024, MostFrameBytes = 16 * 1024;
     private const byte TerminateFlag = 2, ConnectErrorFlag = 3;
 
-    /// <summary>The agent pauses after each message, which limits a session to 1 MB a second. Timers are too coarse for each one.</summary>
+    /// <summary>
+    /// The SSM agent pauses after each message, which limits a session to 1 MB per second. Timers are too coarse for such short pauses, so
+    /// the simulator combines several into one.
+    /// </summary>
     private static readonly TimeSpan MessageTakes = TimeSpan.FromMilliseconds(1), ShortestPause = TimeSpan.FromMilliseconds(20);
 
     private readonly SemaphoreSlim _sending = new(1), _streaming = new(1);
@@ -21,7 +26,7 @@ internal sealed class DataChannel(WebSocket socket, PortSession session)
     private TimeSpan _busyUntil;
     private long _sent;
 
-    /// <summary>Runs until the session ends or the client is gone.</summary>
+    /// <summary>Runs until the session ends or the client disconnects.</summary>
     public async Task RunAsync()
     {
         var data = new Pipe();
@@ -38,7 +43,7 @@ internal sealed class DataChannel(WebSocket socket, PortSession session)
         }
         catch (Exception e) when (IsBroken(e) || e is JsonException)
         {
-            // As on AWS, the session stays until it is terminated or idle.
+            // As on AWS, the session stays open until it is terminated or reaches its idle timeout.
         }
         finally
         {
@@ -64,7 +69,8 @@ internal sealed class DataChannel(WebSocket socket, PortSession session)
         for (var expected = 0L; ;)
         {
             var message = ChannelMessage.Parse((await ReceiveAsync()).Span);
-            // The plugin repeats a message until it is acknowledged, but it cannot take a second answer while it sets up its port.
+            // The Session Manager plugin resends a message until it is acknowledged, but cannot handle a duplicate acknowledgement while it
+            // sets up its port.
             if (message.Type != ChannelMessage.Input || message.Sequence > expected) continue;
             if (message.Sequence < expected && message.Kind == PayloadKind.HandshakeResponse) continue;
             await SendJsonAsync(ChannelMessage.Acknowledge, new
@@ -119,7 +125,7 @@ internal sealed class DataChannel(WebSocket socket, PortSession session)
     {
         await SendJsonAsync(ChannelMessage.Closed, new { SessionId = session.Id, MessageType = ChannelMessage.Closed, Output = "" })
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        // The client closes first, unless it hangs.
+        // Give the client time to close the connection before aborting it.
         await Task.Delay(TimeSpan.FromSeconds(1));
         socket.Abort();
     }

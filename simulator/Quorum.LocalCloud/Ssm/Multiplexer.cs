@@ -7,19 +7,19 @@ namespace Quorum.LocalCloud.Ssm;
 
 internal enum MuxCommand : byte { Open, Close, Push, KeepAlive }
 
-/// <summary>A frame of smux, version 1, by which one session carries many connections.</summary>
+/// <summary>A frame of smux version 1, the protocol that multiplexes many connections over one session.</summary>
 internal sealed record MuxFrame(MuxCommand Command, uint Connection, byte[] Data)
 {
     private const byte Version = 1;
     private const int LengthAt = 2, ConnectionAt = 4, HeaderBytes = 8;
 
-    /// <exception cref="InvalidDataException">It is of another protocol.</exception>
+    /// <exception cref="InvalidDataException">The data is not an smux version 1 frame.</exception>
     /// <exception cref="EndOfStreamException">The stream ended.</exception>
     public static async Task<MuxFrame> ReadAsync(Stream from)
     {
         var header = new byte[HeaderBytes];
         await from.ReadExactlyAsync(header);
-        if (header is not [Version, <= (byte)MuxCommand.KeepAlive, ..]) throw new InvalidDataException("not a frame of smux 1");
+        if (header is not [Version, <= (byte)MuxCommand.KeepAlive, ..]) throw new InvalidDataException("the data is not an smux v1 frame");
         var data = new byte[BinaryPrimitives.ReadUInt16LittleEndian(header.AsSpan(LengthAt))];
         if (data.Length > 0) await from.ReadExactlyAsync(data);
         return new((MuxCommand)header[1], BinaryPrimitives.ReadUInt32LittleEndian(header.AsSpan(ConnectionAt)), data);
@@ -64,7 +64,7 @@ internal sealed class Multiplexer(DataChannel channel, Dial dial)
         }
         catch (Exception e) when (DataChannel.IsBroken(e))
         {
-            // Only this connection broke. Its reader tells the client.
+            // Only this connection failed, not the session. The task that reads from the connection notifies the client.
         }
     }
 
@@ -90,7 +90,7 @@ internal sealed class Multiplexer(DataChannel channel, Dial dial)
         }
         catch (Exception e) when (DataChannel.IsBroken(e))
         {
-            // The client sees a reset as an orderly end.
+            // The client sees a connection reset as a normal close.
         }
         _servers.TryRemove(connection, out _);
         await server.DisposeAsync();

@@ -74,7 +74,7 @@ public sealed class ParameterStore(World world) : IEntryPart
         }
         // AWS does not say what happens then, so there is no error to imitate.
         if (_deletedAt.Remove(given.Name, out var deleted) && world.UtcNow - deleted < NameRests)
-            world.Log.Write($"{given.Name} was created again too soon: SSM asks for {NameRests.TotalSeconds:0} s after a deletion");
+            world.Log.Write($"{given.Name} was created again too soon: SSM requires a {NameRests.TotalSeconds:0} s wait after a deletion");
         var parameter = given with
         {
             Kept = given.IsSecure ? _box.Seal(given.Kept) : given.Kept,

@@ -6,8 +6,8 @@ using Quorum.LocalCloud.Foundation;
 namespace Quorum.LocalCloud.Ssm;
 
 /// <summary>
-/// Local certificates name their node's address, which changes with the folder. They are signed again by their own CA before a node
-/// starts; key, names and validity stay.
+/// Reissues local node certificates after the state folder has moved. A certificate contains its node's IP address, which depends on the
+/// folder's path. The same CA signs the new certificate before the node starts. The key, DNS names and validity period do not change.
 /// </summary>
 internal static class RelocatedCertificates
 {
@@ -25,12 +25,12 @@ internal static class RelocatedCertificates
             }
             catch (Exception e) when (e is CryptographicException or InvalidOperationException)
             {
-                world.Log.Write($"{parameter.Name} keeps its former addresses: {e.Message}");
+                world.Log.Write($"certificate {parameter.Name} could not be reissued and keeps its previous addresses: {e.Message}");
             }
         }
     });
 
-    /// <returns>Null when another CA issued it.</returns>
+    /// <returns>The reissued certificate, or null if a different CA issued the original.</returns>
     private static string? SignedAgain(string certificatePem, string authorityPem, Relocation relocation)
     {
         using var certificate = X509Certificate2.CreateFromPem(certificatePem);

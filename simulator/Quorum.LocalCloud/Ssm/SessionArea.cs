@@ -14,9 +14,9 @@ using Quorum.LocalCloud.Resources;
 
 namespace Quorum.LocalCloud.Ssm;
 
-/// <summary>One session that forwards a port.</summary>
-/// <param name="Owner">The user id of whoever started it.</param>
-/// <param name="Properties">Of its document, with the parameters put in.</param>
+/// <summary>A Session Manager port forwarding session.</summary>
+/// <param name="Owner">The id of the user who started the session.</param>
+/// <param name="Properties">The properties of the session document, with parameter values substituted.</param>
 internal sealed record PortSession(string Id, string Owner, string Target, Dictionary<string, string> Properties, Dial Dial)
 {
     private readonly CancellationTokenSource _end = new();
@@ -29,7 +29,7 @@ internal sealed record PortSession(string Id, string Owner, string Target, Dicti
 
     public TimeSpan Idle => TimeProvider.System.GetElapsedTime(Interlocked.Read(ref _lastData));
 
-    /// <summary>A token opens one channel.</summary>
+    /// <summary>Validates the session token and marks it as used. A token can open only one data channel.</summary>
     public bool TakeToken(string token) => token == Token && !Interlocked.Exchange(ref _isTaken, true);
 
     public void Touch() => Interlocked.Exchange(ref _lastData, TimeProvider.System.GetTimestamp());
@@ -37,7 +37,10 @@ internal sealed record PortSession(string Id, string Owner, string Target, Dicti
     public void End() => _ = _end.CancelAsync();
 }
 
-/// <summary>Session Manager on the wire: port forwarding by the graph's own documents. Shells and ResumeSession are refused.</summary>
+/// <summary>
+/// The Session Manager API. It supports port forwarding with the deployed stack's own documents, and rejects shell sessions and
+/// ResumeSession.
+/// </summary>
 internal sealed class SessionArea(World world)
 {
     private const int StartsPerSecond = 3;
@@ -85,7 +88,8 @@ internal sealed class SessionArea(World world)
         var (target, properties) = (request.Required("Target"), Properties(request));
         if (!CanForward(target)) throw new AwsException("TargetNotConnected", $"{target} is not connected.");
         var owner = world.Get<Sessions>().Find(request.AccessKeyId)?.UserId ?? request.AccessKeyId;
-        // Not from the world's seed: the plugin names a socket after the id, in a folder that the whole machine shares.
+        // The session id must not come from the simulator's seed, which can repeat. The Session Manager plugin names a socket after the id,
+        // in a folder shared by the entire machine.
         var id = $"{owner.Split(':')[^1]}-{RandomNumberGenerator.GetHexString(16, lowercase: true)}";
         var session = _sessions[id] = new(id, owner, target, properties, Resolve(target, properties["host"], properties["portNumber"]));
         Watch(session);
@@ -117,7 +121,8 @@ internal sealed class SessionArea(World world)
         && world.Get<RoleStore>().OfProfile(instance.Profile)
             ?.May("ssmmessages:OpenDataChannel", Right.Any, new Dictionary<string, string>()) is null or Ruling.Allowed;
 
-    // The agent looks the host up once. On AWS a slot's next instance has another address, which this session never learns.
+    // The SSM agent resolves the host name only once. On AWS, a slot's replacement instance has a new address, so an existing session
+    // cannot reach it.
     private Dial Resolve(string target, string host, string port)
     {
         var address = IPAddress.TryParse(host, out _)

@@ -2,12 +2,13 @@ using System.Globalization;
 
 namespace Quorum.Models.Elasticsearch;
 
-/// <summary>Reads a setting that limits the bytes of each second, such as <c>40mb</c>.</summary>
+/// <summary>Parses a bytes-per-second limit, such as <c>40mb</c>.</summary>
 public static class ByteRate
 {
     private const string Units = "bkmgtp";
 
-    /// <returns>Null when nothing is set. Zero and less mean no limit.</returns>
+    /// <returns>The limit in bytes per second, or null if the setting is missing or invalid. A setting of zero or less means
+    /// unlimited.</returns>
     public static long? Parse(string? text)
     {
         if (text is null) return null;

@@ -1,13 +1,13 @@
 namespace Quorum.Models.Elasticsearch;
 
-/// <summary>How far a node with a shutdown record is from having no copies, as the server tells it.</summary>
+/// <summary>The progress of moving shard copies off a node that has a shutdown record, as Elasticsearch reports it.</summary>
 /// <param name="Status">NOT_STARTED, IN_PROGRESS, STALLED or COMPLETE.</param>
 public sealed record ShardMigration(string Status, int Remaining, string? Explanation = null);
 
-// Shutdown records, and the files that copies leave behind.
+// Handles node shutdown records, and the files that remain on a node after a shard copy has left it.
 public sealed partial class ClusterModel
 {
-    /// <summary>Adds or replaces a node shutdown record; the id is not validated, as in life.</summary>
+    /// <summary>Adds or replaces a node shutdown record. As in Elasticsearch, the node id is not validated.</summary>
     public UpdateOutcome PutShutdown(
         ElasticsearchNode via, string nodeId, ShutdownType type, string reason, TimeSpan? allocationDelay = null) =>
         Update(via, reroute: true, change: state =>
@@ -28,8 +28,9 @@ public sealed partial class ClusterModel
     public string ShutdownStatus(ClusterState state, ShutdownRecord record) => Migration(state, record).Status;
 
     /// <summary>
-    /// COMPLETE is no sign that stopping is safe. A restart is complete at once, and a removal as soon as the copies that are left cannot
-    /// move and each of their shards has one other copy.
+    /// Returns the shard migration status of a shutdown record. COMPLETE does not mean that the node is safe to stop. A restart record is
+    /// COMPLETE immediately. A remove record is COMPLETE even if shards remain on the node, provided that they cannot move and each has a
+    /// copy on another node.
     /// </summary>
     public ShardMigration Migration(ClusterState state, ShutdownRecord record)
     {
@@ -58,7 +59,7 @@ public sealed partial class ClusterModel
             $"shard [{copy.Group.Number}] [{(copy.Primary ? "primary" : "replica")}] of index [{copy.Group.Index.Name}]";
     }
 
-    /// <summary>Its volume has a copy that is not assigned to it.</summary>
+    /// <summary>Returns whether the node's volume holds a shard copy that is not assigned to the node.</summary>
     private static bool HasLeftovers(ElasticsearchNode node) => node.Volume.Copies.Count > node.Copies;
 
     private static void DeleteLeftovers(ClusterState state, List<ElasticsearchNode> nodes)
@@ -69,7 +70,9 @@ public sealed partial class ClusterModel
                 DeleteLeftovers(group, untidy);
     }
 
-    /// <summary>A node keeps its files of a shard until all copies have started on other nodes and none is moving.</summary>
+    /// <summary>
+    /// Deletes a shard's unused files from a node, but only after all copies have started on other nodes and none is relocating.
+    /// </summary>
     private static void DeleteLeftovers(ShardGroup group, List<ElasticsearchNode> nodes)
     {
         foreach (var copy in group.Copies) if (copy is not { State: CopyState.Started, Node.Alive: true }) return;

@@ -1,9 +1,9 @@
 namespace Quorum.Models.Elasticsearch;
 
-// What people do to single copies and whole indices when they get data back.
+// Operations on shard copies and indices that operators use to recover data.
 public sealed partial class ClusterModel
 {
-    /// <summary>Makes an outdated copy the shard's only good one. The writes that it has missed are gone.</summary>
+    /// <summary>Marks a stale copy as the shard's only in-sync copy. The writes that the copy missed are lost.</summary>
     public UpdateOutcome TakeOutdated(ElasticsearchNode via, ShardGroup shard, StoredCopy outdated) =>
         Update(via, reroute: true, change: _ =>
         {
@@ -14,18 +14,18 @@ public sealed partial class ClusterModel
             shard.PrimaryTerm++;
         });
 
-    /// <summary>Changes the outlines of several indices, by their names, in one step.</summary>
+    /// <summary>Updates the metadata (such as aliases and mappings) of the named indices in one cluster state update.</summary>
     public UpdateOutcome PutOutlines(ElasticsearchNode via, IReadOnlyDictionary<string, IndexOutline> outlines) =>
         Update(via, state =>
         {
             foreach (var (name, outline) in outlines) state.Index(name)!.Outline = outline;
         });
 
-    /// <summary>Takes a replica from its node. Its files stay there.</summary>
+    /// <summary>Unassigns a replica. Its files remain on the node.</summary>
     public UpdateOutcome Cancel(ElasticsearchNode via, ShardCopy replica) =>
         Update(via, reroute: true, change: _ => Unassign(replica, UnassignedReason.RerouteCancelled, null));
 
-    /// <summary>Leaves a moving copy at its source.</summary>
+    /// <summary>Cancels a relocation. The shard copy stays on its source node.</summary>
     public UpdateOutcome CancelMove(ElasticsearchNode via, ShardCopy moving) =>
         Update(via, reroute: true, change: _ => CancelRelocation(moving));
 }

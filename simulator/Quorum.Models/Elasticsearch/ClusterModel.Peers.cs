@@ -1,9 +1,9 @@
 namespace Quorum.Models.Elasticsearch;
 
-// Who finds whom. Only master-eligible nodes answer a node that looks for its cluster.
+// Peer discovery. Only master-eligible nodes respond to a node that is searching for its cluster.
 public sealed partial class ClusterModel
 {
-    /// <summary>Whether the node learns of this master-eligible one, by itself or from peer to peer.</summary>
+    /// <summary>Returns whether a node discovers the given master-eligible node, either directly or through its peers.</summary>
     private bool Finds(ElasticsearchNode node, ElasticsearchNode wanted)
     {
         if (Probes(node, wanted)) return true;
@@ -19,7 +19,7 @@ public sealed partial class ClusterModel
         return false;
     }
 
-    // A member names its master. Any other node names those that it probes, and those that probe it.
+    // A node that has joined a cluster reports only its master. Any other node reports the peers that it probes or is probed by.
     private static bool TellsOf(ElasticsearchNode node, ElasticsearchNode peer) => node.Joined
         ? node.Cluster!.Master == peer
         : Probes(node, peer) || (node.Roles.IsMasterEligible() && !peer.Joined && Probes(peer, node));

@@ -1,17 +1,19 @@
 namespace Quorum.Models.Elasticsearch;
 
-/// <summary>The files of one recovery on their way. One that takes less than a second has none, and slows no other.</summary>
+/// <summary>
+/// The file transfer of one shard recovery. Transfers shorter than a second are not tracked and do not slow down other recoveries.
+/// </summary>
 internal sealed class Transfer(ShardCopy copy, double rate, Action finish)
 {
     public ShardCopy Copy => copy;
     public double Rate { get; set; } = rate;
     public Action Finish { get; set; } = finish;
 
-    /// <summary>When its rate last changed, and the share that it had done by then.</summary>
+    /// <summary>The time when the transfer rate last changed, and the fraction that had been transferred by then.</summary>
     public (TimeSpan At, double Share)? Planned { get; set; }
 }
 
-// Elasticsearch limits the bytes of a node, not those of a recovery. All recoveries of a node share its rate.
+// Elasticsearch limits the recovery rate per node, not per recovery. All recoveries on a node share that limit.
 public sealed partial class ClusterModel
 {
     private const string RateSetting = "indices.recovery.max_bytes_per_sec";
@@ -27,7 +29,10 @@ public sealed partial class ClusterModel
 
     public double RateOf(ElasticsearchNode node) => Math.Min(ConfiguredRateOf(node), node.Volume.BytesPerSecond);
 
-    /// <summary>The cluster's setting wins over the node's, and that over what the node derives from its bandwidth.</summary>
+    /// <summary>
+    /// Returns the node's recovery rate limit. The order of precedence is the cluster setting, the node setting, and then the value derived
+    /// from the node's bandwidth.
+    /// </summary>
     public double ConfiguredRateOf(ElasticsearchNode node)
     {
         var own = node.Start.Settings;
@@ -36,7 +41,9 @@ public sealed partial class ClusterModel
         return given ?? Math.Max(Options.RecoveryBytesPerSecond, BandwidthFactor * bandwidth);
     }
 
-    /// <summary>Moves the end of each transfer whose share of a node's rate has changed.</summary>
+    /// <summary>
+    /// Divides each node's recovery rate among its transfers, and recalculates the finish time of each transfer whose rate changed.
+    /// </summary>
     private void ShareRates()
     {
         _transfers.RemoveAll(each => each.Copy.Transfer != each || each.Copy.RecoveryEnds <= Now || Recovered(each.Copy) >= 1);

@@ -1,9 +1,9 @@
 namespace Quorum.Models.Elasticsearch;
 
-// Copies that a node cannot start, because it lacks a file that the index's analysers read.
+// Models shard copies that fail to start because the node lacks a file that the index's analysers need.
 public sealed partial class ClusterModel
 {
-    /// <summary><c>POST /_cluster/reroute?retry_failed</c>.</summary>
+    /// <summary>Retries failed allocations, as <c>POST /_cluster/reroute?retry_failed</c> does.</summary>
     public UpdateOutcome RetryFailed(ElasticsearchNode via) => Update(via, reroute: true, change: ForgetFailures);
 
     private static void ForgetFailures(ClusterState state)
@@ -17,7 +17,7 @@ public sealed partial class ClusterModel
         }
     }
 
-    /// <returns>Null when the node can open the index.</returns>
+    /// <returns>The reason why the node cannot open the index, or null if it can.</returns>
     private static string? WhyCannotOpen(IndexState index, ElasticsearchNode node)
     {
         if (node.Start.ConfigFiles is not { } files) return null;
@@ -28,7 +28,10 @@ public sealed partial class ClusterModel
         return missing.FirstOrDefault();
     }
 
-    /// <summary>The node fails before it touches its files of the shard, so they draw the next attempt to it again.</summary>
+    /// <summary>
+    /// Records a failed allocation and returns true if the node cannot open the index. The shard's files on the node stay intact, so the
+    /// next attempt chooses the same node.
+    /// </summary>
     private bool FailsOn(ClusterState state, ShardCopy copy, ElasticsearchNode node)
     {
         if (WhyCannotOpen(copy.Group.Index, node) is not { } why) return false;

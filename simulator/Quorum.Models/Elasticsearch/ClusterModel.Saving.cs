@@ -1,17 +1,21 @@
 namespace Quorum.Models.Elasticsearch;
 
-// When a host must write the state to disk. What a client asked for is saved before it is acknowledged. Joins and recoveries come by the
-// thousand and happen again after a crash, so they are saved together.
+// Decides when the host process must write the cluster state to disk. A change requested by a client is saved before it is acknowledged.
+// Joins and recoveries are saved in batches, because there are thousands of them and they are repeated after a crash.
 public sealed partial class ClusterModel
 {
     private static readonly TimeSpan SaveWithin = TimeSpan.FromSeconds(1);
 
     private HashSet<ClusterState>? _savedAtTheEnd;
 
-    /// <summary>What nodes keep of the cluster state on disk has changed, and must be saved now. The master may be gone.</summary>
+    /// <summary>
+    /// Raised when the persistent part of the cluster state has changed and must be saved now. The cluster may have no master at that time.
+    /// </summary>
     public event Action<ClusterState>? MetadataChanged;
 
-    /// <summary>Makes the changes of one request, and saves once. A save for each of many indices takes quadratic time.</summary>
+    /// <summary>
+    /// Applies all changes of one request and then saves the state once. Saving after each index would take quadratic time.
+    /// </summary>
     public T SavingOnce<T>(Func<T> changes)
     {
         if (_savedAtTheEnd is not null) return changes();
@@ -28,7 +32,8 @@ public sealed partial class ClusterModel
         }
     }
 
-    /// <param name="recovered">The shard whose in-sync copies have changed: no write to it is acknowledged before they are saved.</param>
+    /// <param name="recovered">The shard whose in-sync set has changed. No write to this shard is acknowledged until the set is
+    /// saved.</param>
     private void CommitAndSaveSoon(ClusterState state, ShardGroup? recovered = null)
     {
         Commit(state, metadata: false);
@@ -44,7 +49,7 @@ public sealed partial class ClusterModel
 
         state.SaveTimer?.Dispose();
         state.SaveTimer = null;
-        // A newer state from a volume may have taken its place.
+        // This cluster state may have been replaced by a newer state loaded from a volume.
         if (_clusters.Contains(state)) MetadataChanged?.Invoke(state);
         state.Unsaved.Clear();
     }

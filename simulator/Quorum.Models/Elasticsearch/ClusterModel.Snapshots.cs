@@ -1,6 +1,6 @@
 namespace Quorum.Models.Elasticsearch;
 
-// What is only kept in the cluster's state: repositories, snapshots, their policies, users and roles.
+// Repositories, snapshots, snapshot policies, users and roles. The model stores these only in the cluster state.
 public sealed partial class ClusterModel
 {
     private static readonly ElasticsearchVersion FirstToPauseSnapshots = new(8, 13, 0);
@@ -13,11 +13,14 @@ public sealed partial class ClusterModel
 
     public UpdateOutcome DeleteRepository(ElasticsearchNode via, string name) => Update(via, state => state.Repositories.Remove(name));
 
-    /// <summary>For writing at once: it shares the state's maps.</summary>
+    /// <summary>
+    /// Returns the cluster state to store in a snapshot. Serialize the result immediately, because it shares its dictionaries with the live
+    /// state.
+    /// </summary>
     public static SnapshotState StateOf(ClusterState state) =>
         new(new(state.Persistent, state.Definitions, state.SlmPolicies), state.Security.Count > 0 ? state.Security : null);
 
-    /// <summary>Each part that is given takes the place of the cluster's. Nothing is merged.</summary>
+    /// <summary>Restores cluster state from a snapshot. Each restored part replaces the current part; nothing is merged.</summary>
     public UpdateOutcome RestoreState(ElasticsearchNode via, SnapshotState kept)
     {
         var outcome = Update(via, state =>
@@ -27,7 +30,7 @@ public sealed partial class ClusterModel
             Replace(state.Definitions, kept.Global?.Definitions);
             Replace(state.SlmPolicies, kept.Global?.SlmPolicies);
         });
-        // An empty change makes the settings take effect.
+        // An empty settings update causes the restored settings to take effect.
         return outcome == UpdateOutcome.Done && kept.Global is not null ? PutSettings(via, null) : outcome;
 
         static void Replace<T>(IDictionary<string, T> present, IReadOnlyDictionary<string, T>? by)
@@ -38,7 +41,7 @@ public sealed partial class ClusterModel
         }
     }
 
-    /// <summary>Lets a shard without a primary start again, empty.</summary>
+    /// <summary>Discards the data of a shard that has no primary, so that an empty primary can be allocated.</summary>
     public UpdateOutcome GiveUp(ElasticsearchNode via, ShardGroup shard) => Update(via, reroute: true, change: state =>
     {
         foreach (var node in state.Nodes) node.Volume.Remove(shard.Index.Uuid, shard.Number);
@@ -49,7 +52,7 @@ public sealed partial class ClusterModel
     public static long BytesOf(SnapshotIndex index) =>
         index.Documents.Sum(shard => shard.Sum(document => (long)document.Source.Length + DocumentOverhead));
 
-    /// <summary>What a snapshot taken now holds of these indices: the live documents of each primary, refreshed or not.</summary>
+    /// <summary>Returns what a snapshot of these indices would contain now: the live documents of each primary, refreshed or not.</summary>
     public static IReadOnlyList<SnapshotIndex> Content(IEnumerable<IndexState> indices)
     {
         return [.. indices.Select(index =>
@@ -60,7 +63,7 @@ public sealed partial class ClusterModel
                 Outline = index.Outline,
             })];
 
-        // A restore keeps the number of the last write, also when that was a deletion.
+        // A restore preserves the sequence number of the last write, even if that write was a deletion.
         static IReadOnlyList<Document> Saved(ShardGroup group) =>
         [
             .. (group.Primary.Stored?.Documents.Values ?? [])
@@ -75,11 +78,11 @@ public sealed partial class ClusterModel
     public UpdateOutcome DeleteSlmPolicy(ElasticsearchNode via, SlmPolicy policy) =>
         Update(via, state => state.SlmPolicies.Remove(policy.Id));
 
-    /// <summary><c>RUNNING</c> or <c>STOPPED</c>: whether policies take snapshots at their time.</summary>
+    /// <summary>Sets the SLM mode to <c>RUNNING</c> or <c>STOPPED</c>, which controls whether scheduled snapshots are taken.</summary>
     public UpdateOutcome SetSlmMode(ElasticsearchNode via, string mode) => Update(via, state => state.SlmMode = mode);
 
-    /// <summary>Starts a snapshot; it is in progress for <paramref name="duration"/> and its pauses, and then successful.</summary>
-    /// <param name="indices">Null: all.</param>
+    /// <summary>Starts a snapshot that completes after <paramref name="duration"/> plus any time that it spends paused.</summary>
+    /// <param name="indices">The indices to include, or null for all indices.</param>
     public Snapshot? StartSnapshot(
         ElasticsearchNode via,
         string repository,
@@ -120,7 +123,7 @@ public sealed partial class ClusterModel
 
         listed[listed.IndexOf(snapshot)] = snapshot with { EndedAt = Now };
         if (CanCommit(state)) Commit(state, metadata: true); else Touch();
-        // Its primaries may move again.
+        // The snapshot has finished, so the primaries that it included can relocate again.
         Reroute(state);
     }
 
@@ -141,7 +144,7 @@ public sealed partial class ClusterModel
         }
     }
 
-    /// <summary>A shard is not saved while its primary moves, or is on a node with a remove record.</summary>
+    /// <summary>Returns whether a shard snapshot must pause because the primary is relocating or its node is marked for removal.</summary>
     private bool MustPause(ClusterState state, ShardSnapshot snapshot)
     {
         if (snapshot.HasFailed || snapshot.Done(Now) >= 1 || snapshot.Shard.Primary is not { Node: { } node } primary) return false;
@@ -157,11 +160,11 @@ public sealed partial class ClusterModel
             state.ShardSnapshots.RemoveAll(each => each.Snapshot == snapshot);
         });
 
-    /// <summary>The shards that running snapshots have not saved yet.</summary>
+    /// <summary>Returns the shards that running snapshots have not saved yet.</summary>
     public IEnumerable<ShardSnapshot> Unsaved(ClusterState state) =>
         state.ShardSnapshots.Where(each => !each.HasFailed && each.Done(Now) < 1);
 
-    /// <summary>A running snapshot has lost the primary of a shard that it had not saved yet. It will end as PARTIAL.</summary>
+    /// <summary>Raised when a primary is lost before a running snapshot has saved it. The snapshot will finish as PARTIAL.</summary>
     public event Action<ClusterState, ShardSnapshot>? ShardSnapshotFailed;
 
     private void FailSnapshotsOf(ClusterState state, ShardGroup shard)
@@ -182,7 +185,7 @@ public sealed partial class ClusterModel
     }
 
     /// <summary>Stores a user or a role.</summary>
-    /// <param name="document">Null removes it.</param>
+    /// <param name="document">The definition of the user or role, or null to delete it.</param>
     public UpdateOutcome PutSecurity(ElasticsearchNode via, string id, string? document) => Update(via, state =>
     {
         if (document is null) state.Security.Remove(id);

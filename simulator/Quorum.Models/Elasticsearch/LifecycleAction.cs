@@ -11,20 +11,29 @@ public sealed class LifecycleAction(ClusterModel model, EventQueue queue, IndexS
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(5);
 
-    /// <summary>The size of the index that it builds.</summary>
+    /// <summary>The size of the index that the ILM action creates.</summary>
     public long TargetBytes { get; init; }
 
     public bool IsDone { get; private set; }
 
     private ElasticsearchNode Master => model.Cluster!.Master!;
 
-    /// <summary>Gathers a copy of each shard on one node. The source stays pinned until every copy of the target has started.</summary>
+    /// <summary>
+    /// Runs the shrink action, which first moves a copy of each shard to one node. The source index stays pinned to that node until every
+    /// copy of the target index has started.
+    /// </summary>
     public void Shrink(string nodeId) => Run("shrink", ShrinkSteps(nodeId).GetEnumerator());
 
-    /// <summary>The target gets its replicas only when it is complete. ILM deletes the source without waiting for them.</summary>
+    /// <summary>
+    /// Runs the downsample action. Replicas are added only when the target index is complete, and ILM deletes the source index without
+    /// waiting for them.
+    /// </summary>
     public void Downsample(TimeSpan duration) => Run("downsample", DownsampleSteps(duration).GetEnumerator());
 
-    /// <summary>From 9.2, a clone without replicas is merged for a searchable snapshot. The snapshot and its mount are left out.</summary>
+    /// <summary>
+    /// Force-merges a clone that has no replicas, as the searchable snapshot action does in Elasticsearch 9.2 and later. Taking and
+    /// mounting the snapshot are not modelled.
+    /// </summary>
     public void MergeClone(TimeSpan duration) => Run("searchable_snapshot", MergeSteps(duration).GetEnumerator());
 
     private IEnumerable<string> ShrinkSteps(string nodeId)
@@ -32,7 +41,7 @@ public sealed class LifecycleAction(ClusterModel model, EventQueue queue, IndexS
         Set(source, Pin, nodeId);
         while (!source.Shards.All(IsGathered)) yield return "check-shrink-allocation";
 
-        // The first recovery links the source's files, so it happens on their node.
+        // The shrunken index hard-links the files of the source index, so it must first be allocated to the same node.
         var target = Create("shrink-x7k2", shards: 1, source.Replicas, new() { [Pin] = source.Settings[Pin] });
         while (!target.Shards[0].Primary.Active) yield return "shrunk-shards-allocated";
 

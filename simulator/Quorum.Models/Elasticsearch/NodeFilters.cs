@@ -7,7 +7,7 @@ public sealed class NodeFilters
 {
     private readonly (string Kind, string Attribute, string[] Values)[] _filters;
 
-    /// <param name="prefix">What stands before the kind in a setting's name.</param>
+    /// <param name="prefix">The part of the setting name before <c>require</c>, <c>include</c> or <c>exclude</c>.</param>
     internal NodeFilters(string prefix, IEnumerable<KeyValuePair<string, string>> settings) => _filters =
     [
         .. from setting in settings
@@ -20,7 +20,7 @@ public sealed class NodeFilters
 
     internal static NodeFilters None { get; } = new("", []);
 
-    /// <summary>The node has all required values, one of the included ones, and none of the excluded ones.</summary>
+    /// <summary>Returns whether the node matches all required values, at least one included value, and no excluded value.</summary>
     internal bool Admit(ElasticsearchNode node)
     {
         bool? included = null;

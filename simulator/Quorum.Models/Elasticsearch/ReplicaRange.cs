@@ -2,13 +2,13 @@ using System.Globalization;
 
 namespace Quorum.Models.Elasticsearch;
 
-/// <summary><c>index.auto_expand_replicas</c>: within these bounds, a copy on each node that may hold one.</summary>
+/// <summary>The range of <c>index.auto_expand_replicas</c>. Within this range, every eligible node gets a copy of each shard.</summary>
 public sealed record ReplicaRange(int Least, int Most)
 {
     public const string Setting = "index.auto_expand_replicas";
     public const int All = int.MaxValue;
 
-    /// <summary>Reads <c>0-1</c> or <c>0-all</c>; null for anything else.</summary>
+    /// <summary>Parses a range such as <c>0-1</c> or <c>0-all</c>. Returns null if the text is not a valid range.</summary>
     public static ReplicaRange? Parse(string? text) =>
         text?.Split('-') is [var from, var to] && Number(from) is { } least && (to == "all" ? All : Number(to)) is { } most && least <= most
             ? new(least, most)

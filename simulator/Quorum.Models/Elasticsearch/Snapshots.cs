@@ -1,6 +1,6 @@
 namespace Quorum.Models.Elasticsearch;
 
-/// <param name="Type"><c>fs</c> or <c>s3</c>.</param>
+/// <param name="Type">The repository type: <c>fs</c> or <c>s3</c>.</param>
 public sealed record SnapshotRepository(string Name, string Type, IReadOnlyDictionary<string, string> Settings)
 {
     public List<Snapshot> Snapshots { get; init; } = [];
@@ -8,7 +8,7 @@ public sealed record SnapshotRepository(string Name, string Type, IReadOnlyDicti
     public bool IsReadOnly() => Settings.GetValueOrDefault("readonly") == "true";
 }
 
-/// <param name="Policy">The lifecycle policy that took it; null for one taken by hand.</param>
+/// <param name="Policy">The SLM policy that took the snapshot, or null for a manual snapshot.</param>
 public sealed record Snapshot(
     string Name,
     string Uuid,
@@ -19,18 +19,18 @@ public sealed record Snapshot(
     TimeSpan? EndedAt,
     string? Policy = null);
 
-/// <summary>One shard of a running snapshot. Its primary cannot move until it is saved, unless it is paused.</summary>
-/// <param name="Takes">From the start of the snapshot, without pauses.</param>
+/// <summary>One shard of a running snapshot. The primary cannot relocate until the shard snapshot finishes or is paused.</summary>
+/// <param name="Takes">The time from the start of the snapshot until this shard is saved, excluding pauses.</param>
 public sealed record ShardSnapshot(Snapshot Snapshot, ShardGroup Shard, TimeSpan Takes)
 {
     public bool HasFailed { get; internal set; }
 
     internal TimeSpan? PausedAt { get; set; }
 
-    /// <summary>Each pause postpones it when the shard resumes.</summary>
+    /// <summary>The time when the shard snapshot will finish. The length of each pause is added when the snapshot resumes.</summary>
     internal TimeSpan EndsAt { get; set; } = Snapshot.StartedAt + Takes;
 
-    /// <summary>The share that is saved, from 0 to 1.</summary>
+    /// <summary>Returns the fraction of the shard that has been saved, from 0 to 1.</summary>
     public double Done(TimeSpan now)
     {
         var left = EndsAt - (PausedAt ?? now);
@@ -39,15 +39,16 @@ public sealed record ShardSnapshot(Snapshot Snapshot, ShardGroup Shard, TimeSpan
 }
 
 /// <summary>One index as a snapshot holds it: settings and every live document with its version.</summary>
-/// <param name="Settings">Flat names with <c>index.</c>, without the numbers of shards and replicas.</param>
-/// <param name="Documents">By shard.</param>
+/// <param name="Settings">The index settings in flat format, with the <c>index.</c> prefix. Shard and replica counts are not
+/// included.</param>
+/// <param name="Documents">The documents, grouped by shard.</param>
 public sealed record SnapshotIndex(
     string Name,
     int Replicas,
     IReadOnlyDictionary<string, string> Settings,
     IReadOnlyList<IReadOnlyList<Document>> Documents)
 {
-    /// <summary>Absent in snapshots of earlier versions.</summary>
+    /// <summary>Index metadata such as aliases and mappings. Null in snapshots taken by earlier versions of the simulator.</summary>
     public IndexOutline? Outline { get; init; }
 
     public bool IsCompatibleWith(ElasticsearchVersion version)
@@ -58,16 +59,16 @@ public sealed record SnapshotIndex(
     }
 }
 
-/// <summary>What a snapshot holds beside indices; null for a part that it lacks.</summary>
-/// <param name="Metadata">JSON, as it was given.</param>
-/// <param name="StartedMillis">By the wall clock: a snapshot outlives the model's.</param>
+/// <summary>The contents of a snapshot other than indices. A part that the snapshot does not include is null.</summary>
+/// <param name="Metadata">The snapshot's metadata, as the JSON that the client sent.</param>
+/// <param name="StartedMillis">The start time in wall-clock time, because a snapshot outlives the model's virtual clock.</param>
 public sealed record SnapshotState(
     GlobalState? Global = null, IReadOnlyDictionary<string, string>? Security = null, string? Metadata = null, long StartedMillis = 0)
 {
-    /// <summary>Of a partial snapshot: index → its shards that had no primary.</summary>
+    /// <summary>The shards that are missing from a partial snapshot because they had no primary, keyed by index name.</summary>
     public IReadOnlyDictionary<string, int[]> Lacking { get; init; } = new Dictionary<string, int[]>();
 
-    /// <summary>The data streams that were saved as such, not only by single backing indices.</summary>
+    /// <summary>The data streams in the snapshot. A stream is not listed if only individual backing indices were saved.</summary>
     public IReadOnlyList<string>? Streams { get; init; }
 }
 
@@ -76,10 +77,10 @@ public sealed record GlobalState(
     IReadOnlyDictionary<string, string> Definitions,
     IReadOnlyDictionary<string, SlmPolicy> SlmPolicies);
 
-/// <summary>A snapshot lifecycle policy. Times are of the model's clock.</summary>
-/// <param name="Name">Name of the snapshots, date math as given, e.g. <c>&lt;nightly-{now/d}&gt;</c>.</param>
-/// <param name="ExpireAfter">Age at which a snapshot of the policy goes; null keeps all.</param>
-/// <param name="Definition">The policy's JSON as it was put.</param>
+/// <summary>A snapshot lifecycle policy. Times use the model's virtual clock.</summary>
+/// <param name="Name">The snapshot name with date math unresolved, such as <c>&lt;nightly-{now/d}&gt;</c>.</param>
+/// <param name="ExpireAfter">The age at which the policy's snapshots are deleted, or null to keep them all.</param>
+/// <param name="Definition">The policy's JSON, as the client sent it.</param>
 public sealed record SlmPolicy(
     string Id,
     long Version,

@@ -3,7 +3,8 @@ using System.Globalization;
 namespace Quorum.Models.Elasticsearch;
 
 /// <summary>A disk watermark with its defaults.</summary>
-/// <param name="HeadroomGiB">From 8.5 on so much free space is enough, unless somebody has set the watermark.</param>
+/// <param name="HeadroomGiB">The default maximum headroom in Elasticsearch 8.5 and later. A disk with this much free space is below the
+/// watermark, unless the watermark is set explicitly.</param>
 public sealed record Watermark(string Setting, double Share, long HeadroomGiB)
 {
     private const string Prefix = "cluster.routing.allocation.disk.watermark.";
@@ -13,7 +14,7 @@ public sealed record Watermark(string Setting, double Share, long HeadroomGiB)
     public static readonly Watermark Low = new(Prefix + "low", 0.85, 200), High = new(Prefix + "high", 0.90, 150);
     public static readonly Watermark Flood = new(Prefix + "flood_stage", 0.95, 100);
 
-    /// <summary>Null when nobody has set it. The master's own configuration counts.</summary>
+    /// <summary>Returns the watermark from the cluster settings or else the master's node settings, or null if neither sets it.</summary>
     public string? Given(ClusterState state) => state.Setting(Setting) ?? state.Master?.Start.Settings.GetValueOrDefault(Setting);
 
     public bool IsExceeded(ClusterState state, Volume volume) => volume.UsedBytes > MostBytes(state, volume);
@@ -26,7 +27,7 @@ public sealed record Watermark(string Setting, double Share, long HeadroomGiB)
         return state.Master?.Version >= FirstWithHeadroom ? Math.Max(byShare, volume.TotalBytes - (HeadroomGiB << 30)) : byShare;
     }
 
-    // 85% or 0.85; absolute values are not modelled.
+    // Accepts a percentage (85%) or a ratio (0.85). Absolute byte values are not modelled.
     private static double? Parse(string? text) =>
         double.TryParse(text?.TrimEnd('%'), CultureInfo.InvariantCulture, out var number) ? number / (text.EndsWith('%') ? 100 : 1) : null;
 }

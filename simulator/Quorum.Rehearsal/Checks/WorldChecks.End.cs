@@ -27,7 +27,7 @@ internal sealed partial class WorldChecks
     public void Reported(RollResult result, Goal goal)
     {
         if (result.End is RollEnd.Halted or RollEnd.Superseded && (result.Reason.Length == 0 || result.WayOut.Length == 0))
-            Fail("one-outcome", $"{result.End} without a reason and a way out");
+            Fail("one-outcome", $"{result.End} is reported, but the reason or the next step is missing");
         if (result.End == RollEnd.Halted) DoesNotGiveUp(result.Decision.Why!);
         if (result.End is not (RollEnd.Completed or RollEnd.RolledBack)) return;
         // What happens between the last look and the report nobody can know.
@@ -54,13 +54,15 @@ internal sealed partial class WorldChecks
             : present;
         if (service is not { DesiredCount: 1 } || present != wanted)
             Fail(
-                "one-outcome", $"{result.End} is reported, but the service of {name} is at {present} with desired {service?.DesiredCount}");
+                "one-outcome",
+                $"{result.End} is reported, but the service of {name} has task definition {present} "
+                    + $"and desired count {service?.DesiredCount}");
         else if (!service.Tasks.Any(task => task.Definition.Arn == wanted) || _world.Nodes.Current[slot] is not { Joined: true })
             Fail("one-outcome", $"{result.End} is reported, but {name} is not in the cluster");
         else if (result.End == RollEnd.Completed && _world.Nodes.IsBesideItsVolume(slot))
-            Fail("own-data", $"{result.End} is reported, but {name} runs beside its volume");
+            Fail("own-data", $"{result.End} is reported, but {name} stores its data outside its data volume");
         if (goal.Refreshes && _world.Machines.IsBehind(slot))
-            Fail("one-outcome", $"{result.End} is reported, but {name} is on an instance that is behind its launch template");
+            Fail("one-outcome", $"{result.End} is reported, but the instance of {name} uses an outdated launch template version");
     }
 
     /// <summary>Records and settings of the roll are gone.</summary>
@@ -69,7 +71,7 @@ internal sealed partial class WorldChecks
         if (_world.Search.Cluster is not { } state) return;
         foreach (var record in state.Shutdowns.Values.Where(
             record => record.Reason.StartsWith(RollRecord.ReasonPrefix, StringComparison.Ordinal)))
-            Fail("nothing-left", $"{when}: the restart record of {record.NodeId} stands");
+            Fail("nothing-left", $"{when}: the restart record of node {record.NodeId} was not removed");
         if (state.Setting("cluster.routing.allocation.enable") == "primaries")
             Fail("nothing-left", $"{when}: allocation is still restricted to primaries");
         NoMarksLeft(when);
@@ -86,8 +88,8 @@ internal sealed partial class WorldChecks
         var isGivenUp = Enumerable.Range(0, _stoppedByUs.Length)
             .Any(slot => !_leaving.Contains(slot) && _world.Service(slot) is not { Primary.RolloutState: not EcsRolloutState.Failed });
         if (!isGivenUp && _world.Search.Health(state).Status != ModelHealth.Green && !OnlyVersionsKeepCopiesAway(state))
-            Fail("green-again", $"the cluster does not get green: {_world.Search.Health(state)}");
-        if (LostCopies() is > 0 and var lost) Fail("acknowledged-writes", $"{lost} copies miss operations that were acknowledged");
+            Fail("green-again", $"the cluster did not return to green: {_world.Search.Health(state)}");
+        if (LostCopies() is > 0 and var lost) Fail("acknowledged-writes", $"{lost} shard copies are missing acknowledged writes");
         // A release that failed is cured by the lock's expiry.
         if (!_trouble.CallsFailed && _world.Store.Owner is { } owner && _world.Now - _world.Store.Heartbeat < Policy.Default.Lock.Expiry)
             Fail("nothing-left", $"at the end: {owner.Name} still holds the lock");
