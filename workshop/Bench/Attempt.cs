@@ -2,7 +2,9 @@ using Quorum.Foundation;
 
 namespace Quorum.Bench;
 
-/// <summary>A peer's figure, or why there is none. A peer that fails must not cost our own figure.</summary>
+/// <summary>
+/// The measurement of a tool that Quorum is compared with, or the reason why it failed. Quorum's own result is reported either way.
+/// </summary>
 internal sealed record Attempt(IReadOnlyList<double> Values, string WhyNot)
 {
     public static async Task<Attempt> OfAsync(Func<Task<double>> measure)

@@ -2,18 +2,18 @@ using Quorum.Settings;
 
 namespace Quorum.Bench;
 
-/// <summary>An Elasticsearch image that the Docker engine has already. No row includes a download.</summary>
+/// <summary>An Elasticsearch image that the Docker engine already has, so that no measurement includes a download.</summary>
 internal sealed record BaseImage(string Name, Version Version)
 {
     /// <summary>The only test image of 9.x has a known problem, in a feature that no measurement uses.</summary>
     public const string AllowedVersions = "time-series-divergence-9.5";
 
-    /// <summary>For the build.</summary>
+    /// <summary>The build options that select this image.</summary>
     public string[] Options => ["--base-image", Name, "--elasticsearch-version", $"{Version}", "--allow-versions", AllowedVersions];
 
     public bool HasSecurity => !Name.StartsWith(QuorumSettings.TestImages, StringComparison.Ordinal);
 
-    /// <returns>The newest one, with security if any has that, or why there is none.</returns>
+    /// <returns>The newest image, preferring images with security, or the reason why no image is available.</returns>
     public static async Task<(BaseImage? Image, string WhyNot)> FindAsync(Shell shell)
     {
         if (await shell.WhyNotAsync("docker", "version") is not null) return (null, "no Docker engine answers");

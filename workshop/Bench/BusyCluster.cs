@@ -8,14 +8,17 @@ using Weather = Quorum.Rehearsal.Scenarios.Weather;
 
 namespace Quorum.Bench;
 
-/// <summary>A roll and a drain of a large cluster, by the real drivers against the models, in virtual time.</summary>
+/// <summary>Measures a roll and a drain of a large simulated cluster in virtual time, using the real drivers.</summary>
 internal static class BusyCluster
 {
     private const int Seeds = 48, SlotsPerZone = 10, Indices = 10, ShardsPerIndex = 30, VolumeMiB = 500;
     private const long ShardBytes = 50_000_000_000, VolumeBytes = 4L << 40;
     private const string Type = "m6i.4xlarge";
 
-    /// <summary>Elasticsearch rebalances two copies at a time. Each hour's snapshot takes ten minutes. A roll begins at any time.</summary>
+    /// <summary>
+    /// The background load: two copies rebalance at a time, and an hourly snapshot takes ten minutes. The roll starts at a random point in
+    /// the hour.
+    /// </summary>
     private static readonly Weather Busy = new(Moves: 2, SnapshotEverySeconds: 3600, SnapshotSeconds: 600, SlowestBytesPerSecond: 40L << 20)
     {
         FirstSnapshotWithinSeconds = 3600,
@@ -49,7 +52,7 @@ internal static class BusyCluster
         }),
     ];
 
-    /// <summary>One slot of four leaves in each zone. Each slot has 13 or 14 copies.</summary>
+    /// <summary>Returns the hours needed to drain one of the four slots in each zone. Each slot holds 13 or 14 shard copies.</summary>
     private static double DrainHours(long rate)
     {
         var cluster = Cluster(seed: 1, slotsPerZone: 4, indices: 4, shards: 20) with { RecoveryBytesPerSecond = rate };
@@ -57,7 +60,9 @@ internal static class BusyCluster
         return Play(cluster with { Reshaping = new([], staying) }, Hooks.None).Virtual.TotalHours;
     }
 
-    /// <summary>A node takes a minute to start, and a copy that returns takes ten seconds.</summary>
+    /// <summary>
+    /// Returns a scenario in which a node takes a minute to start, and an existing shard copy takes ten seconds to recover.
+    /// </summary>
     private static Scenario Cluster(ulong seed, int slotsPerZone, int indices, int shards) => new()
     {
         Seed = seed,
@@ -69,7 +74,7 @@ internal static class BusyCluster
         AtRest = true,
     };
 
-    /// <summary>The driver's continuations run inside one another, and need a deep stack.</summary>
+    /// <summary>Runs the scenario on a thread with a large stack, because the driver's async continuations nest deeply.</summary>
     private static RehearsalResult Play(Scenario scenario, Hooks hooks)
     {
         RehearsalResult result = null!;
@@ -78,7 +83,7 @@ internal static class BusyCluster
         thread.Join();
         return result is { Failed: false, Runs: 1 }
             ? result
-            : throw new StageException($"Seed {scenario.Seed} did not get done in one run: {result.Failure} {result.Problem}", "");
+            : throw new StageException($"Seed {scenario.Seed} did not finish in one run: {result.Failure} {result.Problem}", "");
     }
 
     private sealed class DecisionTimes : IRollEvents

@@ -73,7 +73,7 @@ internal static class Compose
                 // The node does not listen yet.
             }
         }
-        throw new StageException($"its cluster was not green after {Limit.TotalMinutes} minutes", "");
+        throw new StageException($"the Docker Compose cluster was not green after {Limit.TotalMinutes} minutes", "");
     }
 
     private static string Name(int node) => $"es{node}";

@@ -1,6 +1,9 @@
 namespace Quorum.Bench;
 
-/// <summary>The peak memory of the client that sends a large build context. The engine's own is counted for neither.</summary>
+/// <summary>
+/// Measures the peak memory of Quorum and of the Docker CLI while they send a large build context. The Docker engine's memory is not
+/// counted.
+/// </summary>
 internal static class ContextMemory
 {
     private const string Point = "Peak memory for 200 MB of files", Built = "with an engine";

@@ -1,6 +1,8 @@
 namespace Quorum.Bench;
 
-/// <summary>Files that no cache knows. Like a layer of jars and libraries, they compress to a little over half.</summary>
+/// <summary>
+/// Writes random files that cannot be in any cache. Like a layer of JARs and libraries, they compress to a little over half their size.
+/// </summary>
 internal static class Filler
 {
     private const int Megabyte = 1_000_000, Piece = 1000;

@@ -1,6 +1,8 @@
 namespace Quorum.Bench;
 
-/// <summary>The first Deploy in a fresh clone of the last commit, and in a repository that New makes from it.</summary>
+/// <summary>
+/// Measures the first <c>Deploy</c> in a fresh clone of the last commit, and in a repository that <c>New</c> creates from that clone.
+/// </summary>
 internal static class FirstCluster
 {
     private const string Point = "Compile, then `Deploy` 6 simulated nodes";

@@ -8,7 +8,7 @@ using Quorum.Secrets;
 
 namespace Quorum.Bench;
 
-/// <summary>What one look and one decision of a roll cost in a large cluster.</summary>
+/// <summary>Measures the cost of one poll and one decision during a roll of a large cluster.</summary>
 internal static class LargeCluster
 {
     private const string Point = "10,000 copies on 30 simulated nodes";
@@ -45,7 +45,7 @@ internal static class LargeCluster
             cluster.PresentGoal.ClusterName,
             cluster.PresentGoal.Slots.Select((slot, index) => slot with { Target = "next", Version = seen.Ecs.Slots[index].Version }));
         var afterCanary = seen with { Record = RollRecords.For(null, goal, seen.Ecs, seen.Cluster, seen.At, 0) with { SetsDone = 1 } };
-        // Not counted: a roll has compiled this code by the time its canary is back.
+        // This warm-up call is not measured. In a real roll, the code is already JIT-compiled when the canary has restarted.
         Decider.Decide(afterCanary, goal, Policy.Default);
         AddDecision("decision: a whole zone", SlotsPerZone);
         AddDecision("decision: the largest set in a zone", SlotsPerZone - 1);
@@ -71,10 +71,10 @@ internal static class LargeCluster
     {
         var (policy, watch) = (Policy.Default with { MaxSetSize = setSize }, Stopwatch.StartNew());
         var decision = Decider.Decide(seen, goal, policy);
-        // Any other decision was made without asking every rule.
+        // Only a decision to restart a full set of slots evaluates every rule, so no other decision is a valid measurement.
         return decision.Kind == DecisionKind.OpenSet && decision.Slots.Count == setSize
             ? watch.Elapsed.TotalMilliseconds
-            : throw new StageException($"No set of {setSize} was chosen: {decision.Explain(seen, goal, policy)}", "");
+            : throw new StageException($"The roll did not choose a set of {setSize} slots: {decision.Explain(seen, goal, policy)}", "");
     }
 
     private sealed class Meter(HttpMessageHandler inner) : DelegatingHandler(inner)

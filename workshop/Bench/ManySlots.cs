@@ -7,7 +7,9 @@ using Quorum.Secrets;
 
 namespace Quorum.Bench;
 
-/// <summary>The roll of a large cluster on the embedded AWS, with TLS and users, as the write proof's clients see it.</summary>
+/// <summary>
+/// Measures how long the write proof's clients wait during a roll of a large cluster on the embedded AWS, with TLS and authentication.
+/// </summary>
 internal static partial class ManySlots
 {
     private const string Point = "90 simulated nodes, 8,600 copies";
@@ -22,7 +24,7 @@ internal static partial class ManySlots
         await FillAsync(sandbox);
         File.AppendAllText(Path.Combine(sandbox.ConfigFolder, "elasticsearch.yml"), "\n# changed\n");
         var wait = LongestWait().Match(await sandbox.BuildAsync("Deploy"));
-        if (!wait.Success) throw new StageException("The roll did not say how long its clients waited.", "set WriteProbe to true");
+        if (!wait.Success) throw new StageException("The roll did not report how long its clients waited.", "set WriteProbe to true");
         var seconds = double.Parse(wait.Groups[1].Value, CultureInfo.InvariantCulture);
         bench.Add(new(Point, "longest wait of a client", "s", [seconds]) { Aim = 3 });
         bench.Add(new(Point, "the roll", "s", [sandbox.Seconds("RollService")]));
@@ -39,7 +41,7 @@ internal static partial class ManySlots
             await client.CreateIndexAsync($"logs-{number}", Shards, replicas: 1, cancellation));
         var health = await client.WaitAsync("wait_for_status=green&wait_for_no_relocating_shards=true", GreenWithin, default);
         if (health.TimedOut || health.ActiveShards < 2 * Indices * Shards)
-            throw new StageException($"The cluster did not settle: {health}", "run it again on a quiet machine");
+            throw new StageException($"The cluster did not settle: {health}", "run the benchmark again on an idle machine");
     }
 
     [GeneratedRegex(@"clients\s+waited\s+at\s+most\s+([0-9.]+)")]

@@ -5,24 +5,24 @@ using System.Text.Json;
 
 namespace Quorum.Bench;
 
-/// <summary>What was measured, and where it goes.</summary>
-/// <param name="Root">The repository.</param>
-/// <param name="Runs">How often each quick thing is measured.</param>
+/// <summary>Collects benchmark results and writes them to files.</summary>
+/// <param name="Root">The repository's root folder.</param>
+/// <param name="Runs">How many times each short benchmark runs.</param>
 internal sealed record Measurements(string Root, int Runs)
 {
     private Task<Attempt>? _compose;
 
     public List<Row> Rows { get; } = [];
 
-    /// <summary>The point that is being measured, by its name.</summary>
+    /// <summary>The name of the benchmark that is running.</summary>
     public string Point { get; set; } = "";
 
-    /// <summary>Longer texts by title. They are not published.</summary>
+    /// <summary>Detailed output, such as timelines, by title. It is written to <c>bench.md</c> but not published.</summary>
     public Dictionary<string, string> Texts { get; } = [];
 
     public Shell Shell { get; } = new(Root, new Dictionary<string, string>());
 
-    /// <summary>The peer of several rows, measured once.</summary>
+    /// <summary>Returns the time that Docker Compose needs to start a green cluster. Several rows share this one measurement.</summary>
     public Task<Attempt> ComposeAsync() => _compose ??= Attempt.OfAsync(() => Compose.SecondsToGreenAsync(Shell));
 
     public void Add(Row row)
@@ -32,7 +32,7 @@ internal sealed record Measurements(string Root, int Runs)
         Console.WriteLine(row.ToMarkdown());
     }
 
-    /// <summary>Writes <c>bench.json</c> and <c>bench.md</c>, and to publish also results.md and docs/benchmarks.md.</summary>
+    /// <summary>Writes <c>bench.json</c> and <c>bench.md</c>. When publishing, also updates results.md and docs/benchmarks.md.</summary>
     public void Save(bool publish)
     {
         var artifacts = Directory.CreateDirectory(Path.Combine(Root, "artifacts")).FullName;
@@ -41,7 +41,7 @@ internal sealed record Measurements(string Root, int Runs)
         if (!publish) return;
         var page = Path.Combine(Root, "workshop", "Bench", "results.md");
         var table = new PublishedTable(File.ReadAllText(page));
-        // Rows that stay were measured at another time, so the new ones say when they were.
+        // If the table keeps rows from an earlier run, the new rows are labelled with their own date.
         var isWhole = !table.Lines.Select(point => point.Key).Intersect(Points.All.Keys).Except(Rows.Select(row => row.Name)).Any();
         var note = isWhole ? "" : table.Caption.Contains(Machine(), StringComparison.Ordinal) ? $", {Today}" : $", {Today}, {Machine()}";
         File.WriteAllText(page, table.With($"{(isWhole ? Caption() : table.Caption)}\n\n{Row.Header}", Points.All.Keys, Lines(note)));

@@ -3,7 +3,7 @@ using Quorum.Stories.Real.Seeds;
 
 namespace Quorum.Bench;
 
-/// <summary>How long <c>MoveIn</c> needs the writers stopped, beside one plain snapshot and restore.</summary>
+/// <summary>Measures how long writes must pause for <c>MoveIn</c>, compared with a plain snapshot and restore.</summary>
 internal static class Moves
 {
     private const string Point = "The writers' pause, from 7.17 into 3 real nodes", Peer = "snapshot and restore";

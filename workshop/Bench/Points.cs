@@ -1,6 +1,6 @@
 namespace Quorum.Bench;
 
-/// <summary>What can be measured, in the order of the table.</summary>
+/// <summary>All benchmarks, in the order of the results table.</summary>
 internal static class Points
 {
     public static IReadOnlyDictionary<string, Func<Measurements, Task>> All { get; } = new Dictionary<string, Func<Measurements, Task>>

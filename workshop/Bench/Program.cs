@@ -17,8 +17,8 @@ foreach (var argument in args.Skip(1))
 }
 string[] problems =
 [
-    .. chosen.Except(points.Keys).Select(name => $"BenchPoints = {name}: names joined by +: {string.Join(", ", points.Keys)}"),
-    .. runs is < 1 or > mostRuns ? [$"BenchRuns: a whole number from 1 to {mostRuns}"] : Array.Empty<string>(),
+    .. chosen.Except(points.Keys).Select(name => $"BenchPoints = {name}: expected names joined by +: {string.Join(", ", points.Keys)}"),
+    .. runs is < 1 or > mostRuns ? [$"BenchRuns: expected a whole number from 1 to {mostRuns}"] : Array.Empty<string>(),
 ];
 if (problems.Length > 0)
 {

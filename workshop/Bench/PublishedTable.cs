@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Quorum.Bench;
 
-/// <summary>The table in results.md or docs/benchmarks.md. Each heading in it names the point that its rows come from.</summary>
+/// <summary>The table in results.md or docs/benchmarks.md. Each heading names the benchmark that produced the rows below it.</summary>
 internal sealed partial class PublishedTable(string page)
 {
     private const string Start = "<!-- bench:start -->", End = "<!-- bench:end -->";
@@ -10,10 +10,10 @@ internal sealed partial class PublishedTable(string page)
     private readonly int _from = page.IndexOf(Start, StringComparison.Ordinal) + Start.Length;
     private readonly int _to = page.IndexOf(End, StringComparison.Ordinal);
 
-    /// <summary>When and on which machine it was measured.</summary>
+    /// <summary>The line that states the date and the machine of the measurements.</summary>
     public string Caption => All[0];
 
-    /// <summary>Headings and rows by point. What stands before the first heading is left out.</summary>
+    /// <summary>The headings and rows of each benchmark. Text before the first heading is omitted.</summary>
     public ILookup<string, string> Lines
     {
         get
@@ -31,8 +31,10 @@ internal sealed partial class PublishedTable(string page)
 
     public static string HeadingOf(string point, string title, string note = "") => $"| `{point}`: **{title}**{note} |";
 
-    /// <summary>The page with new lines for some points. The other points keep theirs, and points that are gone lose them.</summary>
-    /// <param name="head">What stands before the first heading.</param>
+    /// <summary>
+    /// Returns the page with new rows for the measured benchmarks. Other rows are kept, unless their benchmark no longer exists.
+    /// </summary>
+    /// <param name="head">The text before the first heading.</param>
     public string With(string head, IEnumerable<string> points, ILookup<string, string> measured)
     {
         var lines = points.SelectMany(point => measured.Contains(point) ? measured[point] : Lines[point]);

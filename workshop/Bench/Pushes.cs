@@ -7,9 +7,10 @@ using Quorum.Registry;
 namespace Quorum.Bench;
 
 /// <summary>
-/// One image from one engine, pushed by each tool to an empty registry of its own; then the same with one more small layer.
+/// Measures how long each tool takes to push the same image from one Docker engine to an empty registry, and then to push it again with one
+/// more small layer.
 /// </summary>
-/// <param name="host">The engine's address.</param>
+/// <param name="host">The Docker engine's address.</param>
 internal sealed class Pushes(Measurements bench, string host)
 {
     private const string Point = "500 MB in 5 layers", SecondEngine = "QUORUM_CONTAINERD_HOST";
@@ -49,7 +50,7 @@ internal sealed class Pushes(Measurements bench, string host)
                 foreach (var (peer, theirs) in peers)
                     bench.Add(new(point, what, "s", ours[push].Values, peer, theirs[push].Values)
                     {
-                        // The first push should be no slower than either peer.
+                        // Quorum's first push should be no slower than docker push or skopeo copy.
                         Aim = push == 0 && theirs[push].Values is [var seconds] ? seconds : null,
                         Skipped = theirs[push].WhyNot,
                     });
@@ -73,7 +74,7 @@ internal sealed class Pushes(Measurements bench, string host)
         var files = Enumerable.Range(0, layers).Select(layer => $"{tag}{layer}").ToList();
         foreach (var file in files) Filler.Write(folder[file], megabytes);
         File.WriteAllLines(folder["Dockerfile"], [$"FROM {from}", .. files.Select(file => $"COPY {file} /")]);
-        // The classic builder, as in BuildImage.
+        // Use Docker's classic builder, as BuildImage does.
         await _shell.With("DOCKER_BUILDKIT", "0").RunAsync("docker", "build", "-q", "-t", $"{Local}:{tag}", folder.Root);
     }
 
@@ -90,7 +91,7 @@ internal sealed class Pushes(Measurements bench, string host)
         {
             _names.Add($"{repository}:{tag}");
             await _shell.RunAsync("docker", "tag", $"{Local}:{tag}", _names[^1]);
-            // No tool should wait for the disk because of what was written before it.
+            // Flush earlier writes to disk so that they do not slow down the measured push.
             await _shell.RunAsync("sync");
             pushes.Add(await Attempt.OfAsync(() => Measurements.SecondsAsync(() => push(to, tag))));
         }

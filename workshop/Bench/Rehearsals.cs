@@ -1,6 +1,6 @@
 namespace Quorum.Bench;
 
-/// <summary>The whole command, with the start of its process.</summary>
+/// <summary>Measures the throughput of the <c>Rehearse</c> command, including process startup.</summary>
 internal static class Rehearsals
 {
     private const int AimPerSecond = 2000;

@@ -4,20 +4,20 @@ using static Quorum.Testing.PromiseBrokenException;
 
 namespace Quorum.Bench;
 
-/// <summary>All six nodes restarted once, under the write proof.</summary>
+/// <summary>The timings and the write proof's result for one restart of all six nodes.</summary>
 internal sealed record Restarts(IReadOnlyList<RestartTimes> Sets, ProofResult Proof)
 {
     public double Seconds => Sets.Sum(set => set.Seconds.Sum());
 }
 
-/// <summary>One cluster of six real nodes, restarted in turn by a roll and by the careless loop.</summary>
+/// <summary>Restarts a cluster of six real nodes alternately with Quorum's roll and with a simple scripted restart loop.</summary>
 internal sealed class RollRace(Lab lab)
 {
     private static readonly TimeSpan GreenWithin = TimeSpan.FromMinutes(2), RunLimit = TimeSpan.FromMinutes(30);
 
     private int _rolls;
 
-    /// <returns>The seconds of the first deployment.</returns>
+    /// <returns>The duration of the first deployment, in seconds.</returns>
     public async Task<double> DeployAsync()
     {
         var watch = Stopwatch.StartNew();
@@ -27,7 +27,9 @@ internal sealed class RollRace(Lab lab)
         return took;
     }
 
-    /// <summary>From the first set on: the loop's write proof, too, has begun when its time does.</summary>
+    /// <summary>
+    /// Times a roll from its first set of restarts. Starting the write proof is not timed, here or for the scripted loop.
+    /// </summary>
     public async Task<Restarts> RollAsync()
     {
         await UntilGreenAsync();

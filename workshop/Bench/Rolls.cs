@@ -1,6 +1,8 @@
 namespace Quorum.Bench;
 
-/// <summary>A roll of 6 real nodes with security, beside the careless loop. Each second of both is accounted for.</summary>
+/// <summary>
+/// Compares a roll of 6 real nodes with security against a simple scripted restart loop, and breaks both times down by phase.
+/// </summary>
 internal static class Rolls
 {
     private const string Point = "6 real nodes with security", Loop = "the loop", Faster = "as fast as the careless loop, the worst run";

@@ -1,6 +1,6 @@
 namespace Quorum.Bench;
 
-/// <summary>One line of the table: ours and the peer, measured in one run.</summary>
+/// <summary>One row of the results table: the values of Quorum and of the tool it is compared with (the peer), from the same run.</summary>
 /// <param name="Unit">E.g. <c>s</c>, <c>1/s</c>, <c>MB</c>.</param>
 internal sealed record Row(
     string Point, string What, string Unit, IReadOnlyList<double> Ours, string Peer = "", IReadOnlyList<double>? Theirs = null)
@@ -9,20 +9,22 @@ internal sealed record Row(
 
     public const string Header = "| what | ours | aim | peer | times better |\n|---|---:|---:|---:|---:|";
 
-    /// <summary>The name of the point, as <c>--bench-points</c> takes it.</summary>
+    /// <summary>The benchmark's name for <c>--bench-points</c>.</summary>
     public string Name { get; init; } = "";
 
-    /// <summary>Why the peer, or ours, was not measured.</summary>
+    /// <summary>The reason why Quorum or the other tool was not measured.</summary>
     public string Skipped { get; init; } = "";
 
     public bool MoreIsBetter { get; init; }
 
-    /// <summary>What our median should reach.</summary>
+    /// <summary>The target for Quorum's median.</summary>
     public double? Aim { get; init; }
 
     public bool? MeetsAim => Aim is null || Ours.Count == 0 ? null : MoreIsBetter ? Median(Ours) >= Aim : Median(Ours) <= Aim;
 
-    /// <summary>How many times better than the peer, median to median; null without a peer, and beside a zero.</summary>
+    /// <summary>
+    /// The factor by which Quorum's median is better than the other tool's, or null if either value is missing or almost zero.
+    /// </summary>
     public double? Times => Ours.Count == 0 || Theirs is not { Count: > 0 } || Math.Min(Median(Ours), Median(Theirs)) < Nothing ? null
         : MoreIsBetter ? Median(Ours) / Median(Theirs)
         : Median(Theirs) / Median(Ours);

@@ -47,7 +47,7 @@ internal sealed class Server : IAsyncDisposable
             }
         }
         process.Kill(entireProcessTree: true);
-        throw new StageException($"{file} did not answer within {StartLimit.TotalSeconds:0} s.", "");
+        throw new StageException($"{file} did not respond within {StartLimit.TotalSeconds:0} s.", "");
     }
 
     public static int FreePort()

@@ -2,7 +2,9 @@ using System.Text.Json;
 
 namespace Quorum.Bench;
 
-/// <summary>The times that the last <c>.ci/run</c> recorded. It takes too long to be run from here.</summary>
+/// <summary>
+/// Reports the test durations that the last <c>.ci/run</c> recorded, because running the tests again would take too long.
+/// </summary>
 internal static class Suite
 {
     private const string TimesFile = "artifacts/ci-times.json";

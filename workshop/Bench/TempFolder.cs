@@ -1,6 +1,6 @@
 namespace Quorum.Bench;
 
-/// <summary>A folder that only this user can read, deleted with this object.</summary>
+/// <summary>A temporary folder that only the current user can read. It is deleted on disposal.</summary>
 internal sealed class TempFolder : IDisposable
 {
     public string Root { get; } = Directory.CreateTempSubdirectory("quorum-bench-").FullName;

@@ -1,6 +1,9 @@
 namespace Quorum.Bench;
 
-/// <summary>Makes the manual's table from the whole one. It has what users wait for, each once, and none of our aims.</summary>
+/// <summary>
+/// Creates the manual's benchmark table from the complete results. It shows one row for each operation that users wait for, and omits the
+/// performance targets.
+/// </summary>
 internal static class UsersTable
 {
     private const string Header = "| what | Quorum | peer |\n|---|---:|---:|";
@@ -8,7 +11,9 @@ internal static class UsersTable
 
     private static readonly string[] Shown = ["first-cluster", "deploy", "roll", "busy-cluster", "move", "access", "push", "warm-start"];
 
-    /// <summary>Rows that begin like this explain a time, or need a clone of Quorum.</summary>
+    /// <summary>
+    /// Prefixes of the rows that the manual omits, because they only give details of another row or require a clone of Quorum.
+    /// </summary>
     private static readonly string[] Details = ["mean: ", "as fast as", "commands, ", "writes beside", "`New`"];
 
     /// <returns>The page with its table replaced.</returns>
@@ -20,7 +25,9 @@ internal static class UsersTable
         return new PublishedTable(page).With($"{whole.Caption}\n\n{Header}", Shown, lines);
     }
 
-    /// <summary>Of a row with several peers the first stays, which is the fastest.</summary>
+    /// <summary>
+    /// Returns the rows for the manual. If an operation was compared with several tools, only the first (fastest) tool is shown.
+    /// </summary>
     private static IEnumerable<string> RowsOf(IEnumerable<string> lines) => lines
         .Select(line => line.Trim('|').Split('|', StringSplitOptions.TrimEntries))
         .Where(cells => !Details.Any(start => cells[What].StartsWith(start, StringComparison.Ordinal)))

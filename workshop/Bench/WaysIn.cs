@@ -7,7 +7,9 @@ using Quorum.Secrets;
 
 namespace Quorum.Bench;
 
-/// <summary>The same work on one cluster by each way of access: direct, by tunnel, and by RunCommand, also as slow as on AWS.</summary>
+/// <summary>
+/// Measures the same commands on one cluster with each access method: direct, tunnel, and RunCommand with and without AWS's latency.
+/// </summary>
 internal static partial class WaysIn
 {
     private const int Documents = 5000, BulkSize = 1000;
@@ -47,7 +49,7 @@ internal static partial class WaysIn
             bench.Add(new(point, $"time beside direct ({seconds:0.0} s)", "×", [seconds / direct.Seconds]) { Aim = way.Aims.Time });
             bench.Add(new(point, "writes beside direct", "×", [writes / direct.Writes]) { Aim = way.Aims.Writes, MoreIsBetter = true });
             bench.Add(new(point, "commands, roll", "", [roll.Commands]) { Aim = way.Aims.Roll });
-            // The delay changes neither of the next two counts.
+            // The number of SSM commands for an unchanged Deploy or a RestoreDrill does not depend on the latency.
             if (way.DelayMilliseconds > 0) continue;
             var unchanged = await CountAsync(sandbox, way, "Deploy");
             var drill = await CountAsync(sandbox, way, "RestoreDrill", "--drill-index", "books");
@@ -64,7 +66,7 @@ internal static partial class WaysIn
         (await http.PutAsync($"{own}/command-delay/{way.DelayMilliseconds}", null)).EnsureSuccessStatusCode();
         (await http.DeleteAsync($"{own}/calls")).EnsureSuccessStatusCode();
         var said = await sandbox.BuildAsync([.. words, "--cluster-access", way.Access, "--session-plugin", way.Plugin]);
-        // Each command needs one right on its document.
+        // Each SSM command causes exactly one permission check on its document, so counting those checks counts the commands.
         var commands = JsonNode.Parse(await http.GetStringAsync($"{own}/calls"))!["calls"]!.AsArray()
             .Where(call => $"{call!["action"]}" == "ssm:SendCommand" && $"{call["resource"]}".Contains(":document/"));
         return (commands.Sum(call => (int)call!["count"]!), said);
@@ -72,7 +74,7 @@ internal static partial class WaysIn
 
     private static double Writes(string said) => Acknowledged().Match(said) is { Success: true } writes
         ? double.Parse(writes.Groups[1].Value, CultureInfo.InvariantCulture)
-        : throw new StageException("The roll did not say how many writes its proof made.", "set WriteProbe to true");
+        : throw new StageException("The roll did not report its number of acknowledged writes.", "set WriteProbe to true");
 
     private static async Task FillAsync(Sandbox sandbox)
     {
@@ -86,9 +88,9 @@ internal static partial class WaysIn
     [GeneratedRegex(@"([0-9,]+)\s+acknowledged\s+writes")]
     private static partial Regex Acknowledged();
 
-    /// <param name="Aims">Null for the way that the others are compared with.</param>
+    /// <param name="Aims">The performance targets, or null for the baseline access method.</param>
     private sealed record Way(string Name, string Access, string Plugin, int DelayMilliseconds, Aims? Aims);
 
-    /// <param name="Writes">As a share of those with direct access.</param>
+    /// <param name="Writes">The target number of writes, as a fraction of the writes with direct access.</param>
     private sealed record Aims(int Unchanged, int Roll, double Time, double Writes, int Drill);
 }

@@ -5,20 +5,20 @@ using Quorum.Testing;
 
 namespace Quorum.Workshop;
 
-/// <summary>Runs <c>dotnet</c> and keeps its output.</summary>
+/// <summary>Runs <c>dotnet</c> and captures its output.</summary>
 internal static class DotNet
 {
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(25);
 
-    // A test's build must not believe itself inside this one.
+    // A build that a test starts must not inherit the variables of the outer build or CI job.
     private static readonly string[] NotInherited =
         ["GITHUB_ACTIONS", "GITHUB_STEP_SUMMARY", "GITHUB_OUTPUT", "NUKE_PROFILE", "NUKE_ROOT", "MSBUILD_EXE_PATH"];
 
-    /// <exception cref="StageException">It failed; the message has its output.</exception>
+    /// <exception cref="StageException">The command failed. The message contains its output.</exception>
     public static async Task RequireAsync(string folder, params string[] arguments)
     {
         if (await RunAsync(folder, arguments) is (not 0, var output))
-            throw new StageException($"dotnet {arguments[0]} failed: {output.Trim()}", $"correct it, then {StageException.SameCommand}");
+            throw new StageException($"dotnet {arguments[0]} failed: {output.Trim()}", $"fix the error, then {StageException.SameCommand}");
     }
 
     public static Task<(int Exit, string Output)> RunAsync(string folder, params IEnumerable<string> arguments) =>
@@ -36,7 +36,7 @@ internal static class DotNet
         foreach (var name in NotInherited) start.Environment.Remove(name);
         start.Environment["NO_COLOR"] = "1";
         foreach (var (name, value) in RuntimeTuning.Variables) start.Environment[name] = value;
-        // On a busy machine, dotnet new can fail on a lock of its own packages.json. We give it a hive that nobody shares.
+        // On a busy machine, dotnet new can fail to lock its packages.json. It needs no lock here, because its template cache is private.
         if (start.ArgumentList.FirstOrDefault() == "new") start.Environment["DOTNET_SYSTEM_IO_DISABLEFILELOCKING"] = "1";
         return start;
     }
@@ -44,7 +44,7 @@ internal static class DotNet
     public static async Task<(int Exit, string Output)> RunToolAsync(string tool, string folder, IEnumerable<string> arguments)
     {
         var start = StartOf(tool, folder, arguments);
-        // The SDK's tools are tuned for a long life. build.sh gives its compiler the same values.
+        // The .NET SDK's defaults suit long-running processes. These values suit short runs, and build.sh uses them for the compiler too.
         start.Environment["DOTNET_TC_CallCountThreshold"] = "3000";
         start.Environment["DOTNET_gcServer"] = start.Environment["DOTNET_gcConcurrent"] = "0";
         start.Environment["DOTNET_GCgen0size"] = "4000000";
@@ -63,7 +63,7 @@ internal static class DotNet
         catch (OperationCanceledException)
         {
             process.Kill(entireProcessTree: true);
-            return (-1, $"{output}{Environment.NewLine}ended after {Limit.TotalMinutes:0} minutes");
+            return (-1, $"{output}{Environment.NewLine}timed out after {Limit.TotalMinutes:0} minutes");
         }
 
         return (process.ExitCode, output.ToString());

@@ -3,12 +3,12 @@ using Quorum.Foundation;
 
 namespace Quorum.Workshop;
 
-/// <summary><c>dotnet format</c> on new and changed files. Files that nobody has touched, or that only moved, stay as they are.</summary>
+/// <summary>Runs <c>dotnet format</c> on new and changed files. Files that are unchanged or were only moved are skipped.</summary>
 internal static class FormatCheck
 {
     private const string Since = "4be3468";
 
-    /// <exception cref="StageException">There is no git, or the clone lacks the commit to compare with.</exception>
+    /// <exception cref="StageException">Git is not installed, or the clone lacks the commit to compare with.</exception>
     public static async Task<IReadOnlyList<string>> ChangedFilesAsync(string root)
     {
         var changed = await FilesFromGitAsync(root, "diff", "--name-only", "--find-renames=100%", "--diff-filter=AM", Since);
@@ -16,12 +16,12 @@ internal static class FormatCheck
         return [.. changed, .. untracked];
     }
 
-    /// <exception cref="StageException">A file is not formatted; the message names each place.</exception>
+    /// <exception cref="StageException">A file is not formatted. The message lists each location.</exception>
     public static async Task RunAsync(string root, IReadOnlyList<string> files, bool fix)
     {
         string[] verify = fix ? [] : ["--verify-no-changes"];
 
-        // The third pass of dotnet format runs the analyzers. It takes minutes, and the compile has run them on all files.
+        // Skip the analyzer pass of dotnet format. It takes minutes, and the compiler has already run the analyzers on all files.
         string[][] passes = [["style", "Quorum.slnx"], ["whitespace", "--folder"]];
         var found = new List<string>();
         foreach (var pass in passes)
@@ -34,7 +34,7 @@ internal static class FormatCheck
             throw new StageException($"dotnet format found:\n{string.Join('\n', found)}", "./build.sh TestFormat --fix");
     }
 
-    // Nuke's wrapper for git has another signature in 10.1 than in 8.0, and this code must run on both.
+    // Call git directly: this code must run on Nuke 8.0 and 10.1, whose git wrappers have different signatures.
     private static async Task<IEnumerable<string>> FilesFromGitAsync(string root, params string[] command)
     {
         try
@@ -42,7 +42,7 @@ internal static class FormatCheck
             var (exit, output) = await DotNet.RunToolAsync("git", root, ["-c", "core.quotePath=false", .. command, "--", "*.cs"]);
             if (exit != 0) throw new StageException($"git cannot compare this clone with {Since}.", "git fetch --unshallow");
 
-            // The output has git's warnings too.
+            // Keep only file names, because the output also contains git's warnings.
             return output.Split(Environment.NewLine).Where(line => File.Exists(Path.Combine(root, line)));
         }
         catch (Win32Exception error)

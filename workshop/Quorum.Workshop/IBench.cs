@@ -13,15 +13,15 @@ public interface IBench : IStage
     [ReadAs(ParameterKind.Names)]
     string? BenchPoints => TryGetValue(() => BenchPoints);
 
-    [Parameter("Bench: how often each quick thing is measured; 3 when not given")]
+    [Parameter("Bench: how many times each short benchmark runs; 3 when not given")]
     string? BenchRuns => TryGetValue(() => BenchRuns);
 
-    [Parameter("Bench: also puts the measured points into docs/benchmarks.md")]
+    [Parameter("Bench: also writes the results to docs/benchmarks.md")]
     bool BenchPublish => TryGetValue<bool?>(() => BenchPublish) ?? false;
 
     Target Bench => _ => _
         .Description(
-            "Measures the start, deployments, a roll and the embedded AWS beside other ways; artifacts/bench.md, bench.json")
+            "Compares startup, deployments, a roll and the embedded AWS with other tools; writes artifacts/bench.md and bench.json")
         .Executes(() => Session.ShowAsync(nameof(Bench), _ =>
         {
             string?[] arguments = [BenchPoints, BenchRuns is null ? null : $"runs={BenchRuns}", BenchPublish ? "publish" : null];

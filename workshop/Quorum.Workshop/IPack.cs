@@ -6,13 +6,13 @@ using Quorum.Workshop.Packing;
 
 namespace Quorum.Workshop;
 
-/// <summary>Quorum as packages, and a team's repository on them.</summary>
+/// <summary>Targets that pack Quorum as NuGet packages and create a team's repository that uses them.</summary>
 public interface IPack : IStage
 {
     [Parameter("Pack: the folder for the packages; artifacts/packages when not given")]
     string? PackFolder => TryGetValue(() => PackFolder);
 
-    [Parameter("Pack: the number of a release, e.g. 1.0.0; without it the version has a hash of the content")]
+    [Parameter("Pack: the release version, e.g. 1.0.0; by default the version includes a hash of the content")]
     string? PackVersion => TryGetValue(() => PackVersion);
 
     [Parameter("New: a new or empty folder; the clusters are named after it")]
@@ -29,12 +29,12 @@ public interface IPack : IStage
         }));
 
     Target New => _ => _
-        .Description("Makes a repository for your cluster, on this clone's packages; --new-folder ../search")
+        .Description("Creates a repository for your cluster that uses this clone's packages; --new-folder ../search")
         .Executes(() => Session.MakeAsync(nameof(New), async run =>
         {
             var repository = new NewRepository(RootDirectory, NewFolder);
             var version = await repository.CreateAsync(run.Progress);
-            var summary = $"{NewFolder} on Quorum {version}. No feed has these packages, so commit .nuke/packages with the rest";
+            var summary = $"{NewFolder} uses Quorum {version}. No feed has these packages, so commit .nuke/packages with the other files";
             var workflows = new CallerWorkflows(repository.Folder);
             var edits = workflows.Edits(source: null);
             foreach (var edit in edits) edit.Apply();

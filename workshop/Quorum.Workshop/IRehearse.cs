@@ -8,27 +8,27 @@ using Quorum.Workshop.Testing;
 
 namespace Quorum.Workshop;
 
-/// <summary>Rolls under faults, and commands whose runner dies, against the models and in virtual time.</summary>
+/// <summary>The target that simulates rolls with faults, and interrupted commands, in virtual time.</summary>
 public interface IRehearse : IStage
 {
     private const int DefaultSeeds = 1000;
 
-    [Parameter("Rehearse: how many seeds to play; 1000 when not given")]
+    [Parameter("Rehearse: how many seeds to run; 1000 when not given")]
     string? Seeds => TryGetValue(() => Seeds);
 
-    [Parameter("Rehearse: one seed to play; with --seeds the first of them")]
+    [Parameter("Rehearse: the seed to run, or the first seed if --seeds is set")]
     string? Seed => TryGetValue(() => Seed);
 
-    [Parameter("Rehearse: trace file of a failure to play again")]
+    [Parameter("Rehearse: the trace file of a failure to replay")]
     string? Replay => TryGetValue(() => Replay);
 
     [Parameter("Rehearse: uses the shape of the running cluster instead of random ones")]
     bool FromLive => TryGetValue<bool?>(() => FromLive) ?? false;
 
-    [Parameter("Rehearse: play reshapings (slots come, go and change their roles) instead of rolls")]
+    [Parameter("Rehearse: simulates reshapings (adding slots, removing slots and changing roles) instead of rolls")]
     bool Reshaping => TryGetValue<bool?>(() => Reshaping) ?? false;
 
-    [Parameter("Rehearse: interrupts commands instead of playing rolls: all, share, sample, or names such as rollback:7-after")]
+    [Parameter("Rehearse: interrupts commands instead of simulating rolls: all, share, sample, or names such as rollback:7-after")]
     string? Interruptions => TryGetValue(() => Interruptions);
 
     private bool ChoosesRolls => (Seeds ?? Seed ?? Replay) is not null || FromLive || Reshaping;
@@ -54,7 +54,7 @@ public interface IRehearse : IStage
             if (report.Passed) return;
             Session.ExitCode = report.ExitCode;
             throw new StageException(
-                $"{report.Failures.Count} rehearsals failed.", "each line FAILED above names its seed and how to play it again");
+                $"{report.Failures.Count} rehearsals failed.", "each FAILED line above shows the seed and the command to replay it");
         }));
 
     private Task InterruptAsync(string choice, CancellationToken cancellation)
@@ -79,9 +79,10 @@ public interface IRehearse : IStage
             problems.Add(new(nameof(Replay), Replay, "expected either a trace or --from-live: a trace has its own cluster"));
         if (Reshaping && FromLive)
             problems.Add(new(
-                nameof(Reshaping), "true", "expected either --reshaping or --from-live: a reshaping seed makes its own cluster"));
+                nameof(Reshaping), "true", "expected either --reshaping or --from-live: --reshaping generates its own clusters"));
         if (Interruptions is not null && ChoosesRolls)
-            problems.Add(new(nameof(Interruptions), Interruptions, "expected either this or the options of rolls"));
+            problems.Add(new(
+                nameof(Interruptions), Interruptions, "cannot be combined with --seed, --seeds, --replay, --from-live or --reshaping"));
         if (problems.Count > 0) throw new InputException(problems);
         return new RehearsalOptions(
             first,

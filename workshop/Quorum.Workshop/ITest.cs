@@ -6,7 +6,7 @@ using Serilog;
 
 namespace Quorum.Workshop;
 
-/// <summary>All tests, each project a program of its own.</summary>
+/// <summary>The test targets. Each test project runs as a separate program.</summary>
 public interface ITest : IStage
 {
     [Parameter("Test, TestScenarios: name of one test project, e.g. Quorum.Tests; all when not given")]
@@ -22,16 +22,16 @@ public interface ITest : IStage
     bool Fix => TryGetValue<bool?>(() => Fix) ?? false;
 
     Target Test => _ => _
-        .Description("Compiles everything, and runs the units, the stories in memory and a sample of each law")
+        .Description("Compiles everything, and runs the unit tests, the in-memory scenarios and a sample of each property test")
         .Executes(() => RunTestsAsync(nameof(Test), "", TestProject is null ? [Tier.Test] : [Tier.Test, Tier.Ci, Tier.Scheduled]));
 
     Target TestScenarios => _ => _
-        .Description("Plays the tests of CI that need processes, or are too long for Test")
+        .Description("Runs the CI tests that start processes or take too long for the Test target")
         .After(Test)
         .Executes(() => RunTestsAsync(nameof(TestScenarios), ".Scenarios", Tier.Ci));
 
     Target TestScheduled => _ => _
-        .Description("Plays the tests of the scheduled tier that need no real nodes")
+        .Description("Runs the tests of the scheduled tier that need no real nodes")
         .After(TestScenarios)
         .Executes(() => RunTestsAsync(nameof(TestScheduled), ".Scheduled", Tier.Scheduled));
 
@@ -45,7 +45,8 @@ public interface ITest : IStage
             Session.SayLast($"{files.Count} files are formatted");
         }));
 
-    /// <param name="tiers">Their trials are left to <c>TestContainers</c>. Only a run of the scheduled tier plays the whole law.</param>
+    /// <param name="tiers">The tiers to run, without their end-to-end tests, which <c>TestContainers</c> runs. The complete interruption
+    /// property test runs only when the scheduled tier alone is selected.</param>
     private Task RunTestsAsync(string target, string label, params string[] tiers) => Session.ShowAsync(target, command =>
     {
         var part = Testing.TestPart.Parse(TestPart);

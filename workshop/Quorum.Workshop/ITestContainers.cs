@@ -12,11 +12,11 @@ public interface ITestContainers : ITest
     [ReadAs(ParameterKind.Names)]
     string? Trials => TryGetValue(() => Trials);
 
-    [Parameter("TestContainers: fails when a chosen trial is not played on real nodes, as a release needs it")]
+    [Parameter("TestContainers: fails unless every selected test runs on real nodes, as a release requires")]
     bool TrialsComplete => TryGetValue<bool?>(() => TrialsComplete) ?? false;
 
     Target TestContainers => _ => _
-        .Description("Rolls, drills and failures on a real Elasticsearch in containers; --trials ci, scheduled, or names joined by +")
+        .Description("Tests rolls, drills and failures on real Elasticsearch containers; --trials ci, scheduled, or names joined by +")
         .Executes(() => Session.ShowAsync(nameof(TestContainers), async command =>
         {
             var part = Testing.TestPart.Parse(TestPart);

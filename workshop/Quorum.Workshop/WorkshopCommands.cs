@@ -10,18 +10,18 @@ namespace Quorum.Workshop;
 /// <summary>Runs the workshop's targets as commands. None of them changes a cluster.</summary>
 internal static class WorkshopCommands
 {
-    /// <summary>Work that leaves the last run's report as it is.</summary>
+    /// <summary>Runs a target without overwriting the previous run's report.</summary>
     public static Task ShowAsync(this BuildSession session, string name, Func<CommandRun, Task> show) =>
         session.RunAsync(new Shown(name, show));
 
-    /// <summary>Work that writes files and has no dry run.</summary>
+    /// <summary>Runs a target that writes files and does not support a dry run.</summary>
     public static Task MakeAsync(this BuildSession session, string name, Func<CommandRun, Task<StageOutcome>> make) =>
         session.RunAsync(new Made(name, make));
 
     public static void Say(string line) => Log.Information("{Line}", line);
 
-    /// <summary>Runs the chosen tests, and ends the build's output with their report.</summary>
-    /// <param name="part">Other jobs play the other parts of the chosen tests.</param>
+    /// <summary>Runs the selected tests and prints their report at the end of the build's output.</summary>
+    /// <param name="part">The part of the selected tests that this job runs. Other jobs run the remaining parts.</param>
     /// <exception cref="StageException">A test failed, or none ran.</exception>
     public static async Task PlayAsync(
         this BuildSession session, TestRun run, Func<TestCase, bool> isChosen, TestPart part, CancellationToken cancellation)

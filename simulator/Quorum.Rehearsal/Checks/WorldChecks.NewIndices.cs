@@ -3,7 +3,10 @@ using Quorum.Rollout;
 
 namespace Quorum.Rehearsal.Checks;
 
-/// <summary>A new index is no fault. It excuses only its own shards, and only if it is newer than the poll that allowed a stop.</summary>
+/// <summary>
+/// Checks for new indices, which do not count as faults. Only the new index's own shards are exempt from the invariants, and only if the
+/// index was created after the poll that allowed a node to stop.
+/// </summary>
 internal sealed partial class WorldChecks
 {
     private readonly Dictionary<LockOwner, TimeSpan> _polledAt = [];
@@ -11,10 +14,12 @@ internal sealed partial class WorldChecks
     /// <summary>The last stop of each node, by the node's id.</summary>
     private readonly Dictionary<string, CheckedStop> _checkedStops = [];
 
-    /// <param name="lag">How old the answer may be.</param>
+    /// <param name="lag">The maximum age of the polled data.</param>
     public void Polled(LockOwner owner, TimeSpan lag) => _polledAt[owner] = _world.Queue.Now - lag;
 
-    /// <summary>A roll that stops on an old poll gets no longer excuse for that.</summary>
+    /// <summary>
+    /// Records when the cluster was polled before a stop. An outdated poll does not count, because it would exempt too many new indices.
+    /// </summary>
     private void NoteCheck(int slot, ElasticsearchNode node, LockOwner owner, ClusterState state)
     {
         var checkedAt = _polledAt.TryGetValue(owner, out var at) && !IsLong(at) ? at : _world.Queue.Now;
@@ -23,13 +28,16 @@ internal sealed partial class WorldChecks
 
     private bool IsNewerThanTheCheck(ShardGroup group, string nodeId) => group.Index.CreatedAt >= _checkedStops[nodeId].CheckedAt;
 
-    /// <summary>Only the stop of the node that had the shard's last copy counts, so the index existed before that node's exit.</summary>
+    /// <summary>
+    /// Returns whether the shard may be unavailable while the node with its last copy is stopped: either the operator allowed it, or the
+    /// index was created between the last poll and that node's exit.
+    /// </summary>
     private bool IsUnprotectedInAStop(ShardGroup group)
     {
         if (group.Primary.LastNodeId is not { } holder || !_checkedStops.TryGetValue(holder, out var stop)) return false;
         if (_stoppedByUs[stop.Slot] is null) return false;
 
-        // ILM may add a replica during the stop. The consent ends once that replica has started.
+        // ILM may add a replica during the stop. Once that replica has started, the shard must stay available.
         var isAccepted = stop.WithoutReplicas.Contains(group) && group.InSync.Count == 1;
         return isAccepted || IsNewerThanTheCheck(group, holder);
     }

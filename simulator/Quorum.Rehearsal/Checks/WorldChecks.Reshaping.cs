@@ -6,7 +6,7 @@ using Quorum.Rollout.Reshaping;
 
 namespace Quorum.Rehearsal.Checks;
 
-/// <summary>The promises of a reshaping. Those of a roll hold for each restart in it as well.</summary>
+/// <summary>The invariants of a reshaping. The invariants of a roll also apply to each restart during a reshaping.</summary>
 internal sealed partial class WorldChecks
 {
     private SlotSet _leaving;
@@ -17,14 +17,16 @@ internal sealed partial class WorldChecks
         foreach (var slot in _leaving) _stoppedByUs[slot] = null;
     }
 
-    /// <summary>Any call of a reshaping that changes something.</summary>
+    /// <summary>
+    /// Checks a modifying call of a reshaping: the runner must hold the lock, and the scenario must not expect a refusal.
+    /// </summary>
     public void Reshaping(LockOwner owner, string call)
     {
         Fenced(owner, $"sends {call}");
         if (_world.Scenario.Reshaping?.Refusal is { } refusal) Fail("refused-first", $"{call} is sent in spite of {refusal}");
     }
 
-    /// <summary>A list that other people write to is replaced.</summary>
+    /// <summary>Checks that an update of a shared exclusion list keeps other people's entries.</summary>
     public void Replacing(IEnumerable<string> before, IEnumerable<string> after)
     {
         if (!IsExcused() && before.Except(after).Contains(Troubles.Nobody)) Fail("theirs-stays", "somebody else's exclusion is deleted");
@@ -42,7 +44,7 @@ internal sealed partial class WorldChecks
     {
         if (IsExcused()) return;
         var others = state.Nodes.FindAll(node => node.Roles.IsMasterEligible() && !names.Contains(node.Name));
-        if (others.Count < 3) Fail("three-voters", $"{names[0]} is excluded from voting beside {others.Count} other masters");
+        if (others.Count < 3) Fail("three-voters", $"{names[0]} is excluded from voting with only {others.Count} other masters left");
         if (others.Find(node => IsExcluded(state, node) || IsStopped(node)) is { } going)
             Fail("one-master", $"{names[0]} is excluded from voting before {going.Name} has left");
     }
@@ -53,7 +55,9 @@ internal sealed partial class WorldChecks
         if (HasOnlyCopy(slot)) Fail("only-copy", $"{Name(slot)} is removed, and its volume holds the only copy of a shard");
     }
 
-    /// <summary>A person would have to bring this slot back.</summary>
+    /// <summary>
+    /// Returns whether the operator must restore this slot, because it has the only copy of a shard or the cluster has no master.
+    /// </summary>
     public bool CannotDoWithout(int slot) => HasOnlyCopy(slot) || _world.Search.Cluster?.Master is null;
 
     public void Reported(ReshapeResult result, Shape shape)
@@ -76,7 +80,7 @@ internal sealed partial class WorldChecks
         }
     }
 
-    /// <summary>A running node is stopped: for good, or to come back with the roles that are wanted.</summary>
+    /// <summary>Checks the stop of a running node that is being removed, or restarted with its declared roles.</summary>
     private void GivingUp(int slot, ElasticsearchNode node, ClusterState state, LockOwner owner)
     {
         var leaves = _leaving.Contains(slot);
@@ -103,7 +107,7 @@ internal sealed partial class WorldChecks
         var marks = state.Shutdowns.Values.Where(record => record.Type == ShutdownType.Remove).Select(record => record.Reason)
             .Concat(Troubles.FilterOf(state)).Concat(state.VotingExclusions.Select(exclusion => exclusion.NodeName));
         foreach (var mark in marks.Where(mark => mark != Troubles.Nobody))
-            Fail("nothing-left", $"{when}: the record or exclusion {mark} stands");
+            Fail("nothing-left", $"{when}: the shutdown record or exclusion {mark} is still in effect");
     }
 
     private bool HasOnlyCopy(int slot) => Groups(_world.Search.Cluster!).Any(group =>

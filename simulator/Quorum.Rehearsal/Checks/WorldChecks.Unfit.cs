@@ -5,13 +5,15 @@ using Quorum.Rollout;
 
 namespace Quorum.Rehearsal.Checks;
 
-/// <summary>Promises about nodes that join, but cannot take their shards.</summary>
+/// <summary>Invariants for nodes that join the cluster but cannot hold their shards.</summary>
 internal sealed partial class WorldChecks
 {
-    /// <summary>By slot: when the roll stopped it while it held a copy of an index with a filter.</summary>
+    /// <summary>The time at which the roll stopped each slot that held a copy of an index with an allocation filter.</summary>
     private readonly Dictionary<int, TimeSpan> _heldAt = [];
 
-    /// <summary>Since when Elasticsearch has given up a copy while every slot is in the cluster.</summary>
+    /// <summary>
+    /// The start of the period in which all slots are in the cluster, but Elasticsearch no longer retries a failed shard copy.
+    /// </summary>
     private TimeSpan? _givenUpSince;
 
     private bool CanBeUnfit => _trouble.Hits[(int)FaultKind.CannotTakeShards] > 0;
@@ -24,12 +26,18 @@ internal sealed partial class WorldChecks
         else _heldAt.Remove(slot);
     }
 
-    /// <summary>Its restart may be what brings missing copies back, and so may any restart on the way back from such a node.</summary>
+    /// <summary>
+    /// Returns whether restarting this node may restore missing copies. This applies to a node that cannot hold its shards, and to every
+    /// node during a rollback while such a node is running.
+    /// </summary>
     private bool MayCure(ElasticsearchNode node) => CanBeUnfit
         && (_trouble.IsUnfit(node)
             || (_world.Store.Record?.Direction == RollDirection.Back && _world.Nodes.Current.Any(_trouble.IsUnfit)));
 
-    /// <summary>The roll does not go on past a slot that came back and may not hold what it held, however green the cluster is.</summary>
+    /// <summary>
+    /// Checks that the roll does not continue while an allocation filter keeps a restarted slot from holding its previous shards, even if
+    /// the cluster is green.
+    /// </summary>
     private void AllTakeTheirShards(string does, int stopped = -1)
     {
         if (!CanBeUnfit || _world.Store.Record is not { Direction: RollDirection.Forward }) return;
@@ -38,7 +46,7 @@ internal sealed partial class WorldChecks
         {
             var isUndisturbed = _trouble.DisturbedAt < at - LongestPause;
             if (isUndisturbed && _world.Nodes.Current[slot] is { Joined: true } node && _trouble.IsBarred(node))
-                Fail("keeps-shards", $"{does} while {Name(slot)} may not hold what it held");
+                Fail("keeps-shards", $"{does} while an allocation filter keeps {Name(slot)} from holding its previous shards");
         }
     }
 
@@ -50,13 +58,16 @@ internal sealed partial class WorldChecks
         _givenUpSince = isGivenUp ? _givenUpSince ?? _world.Queue.Now : null;
     }
 
-    /// <summary>Only where no other fault may hold the run up.</summary>
+    /// <summary>
+    /// Checks that the roll does not wait for a copy that Elasticsearch no longer retries. The check is skipped if another fault could
+    /// explain the delay.
+    /// </summary>
     private void NoWaitForGivenUp()
     {
         var since = _givenUpSince > _runBegan ? _givenUpSince : _runBegan;
         if (_world.Queue.Now - since <= LongestPause || _world.Store.Owner is null || _world.Scenario.Reshaping is not null) return;
         var begun = _world.Scenario.Faults.Where(fault => TimeSpan.FromSeconds(fault.At) <= _world.Queue.Now - _world.Begun);
         if (begun.All(fault => fault.Kind == FaultKind.CannotTakeShards))
-            Fail("no-vain-wait", "the roll waits for a copy that Elasticsearch has given up");
+            Fail("no-vain-wait", "the roll waits for a shard copy that Elasticsearch no longer tries to allocate");
     }
 }

@@ -104,7 +104,7 @@ internal sealed partial class WorldChecks
             RedMoments++;
             _world.Trace?.Line($"{group} has no started copy");
             if (!IsExempt(group) && ByOurHand() && !IsUnprotectedInAStop(group))
-                Fail("shard-lost", $"{group} has no started copy, and no fault took one away");
+                Fail("shard-lost", $"{group} has no started copy, and no injected fault explains the loss");
         }
     }
 
@@ -149,15 +149,15 @@ internal sealed partial class WorldChecks
     public void Ending(int slot, LockOwner owner)
     {
         var name = Name(slot);
-        Fenced(owner, $"ends the instance of {name}");
+        Fenced(owner, $"terminates the instance of {name}");
         // Each that came anew is of the present version: to end one is to replace a slot's instance a second time, or for nothing.
         if (!_world.Machines.IsBehind(slot))
-            Fail("replaced-once", $"the instance of {name} is of the present launch template, and is ended");
+            Fail("replaced-once", $"the instance of {name} is terminated although it uses the current launch template version");
         if (IsExcused()) return;
         foreach (var task in _world.Service(slot)?.Tasks.Where(task => task.StartedAt is not null) ?? [])
-            Fail("stopped-before-its-end", $"the instance of {name} is ended while its task {task.Id[..8]} is {task.LastStatus}");
+            Fail("stopped-before-its-end", $"the instance of {name} is terminated while its task {task.Id[..8]} is {task.LastStatus}");
         NoteReturns();
-        OneZone(slot, $"the instance of {name} is ended");
+        OneZone(slot, $"the instance of {name} is terminated");
     }
 
     /// <summary>The roll gives a node its restart record.</summary>
@@ -191,12 +191,12 @@ internal sealed partial class WorldChecks
         if (_world.Scenario.Change == ChangeKind.NewInstances)
         {
             if (!_world.Machines.IsBehind(slot))
-                Fail("not-twice", $"{Name(slot)} is on an instance of the present launch template, and is stopped");
+                Fail("not-twice", $"{Name(slot)} is stopped although its instance uses the current launch template version");
             return;
         }
         var wanted = record.Direction == RollDirection.Forward ? Wanted?.Slots[slot].Target : record.PreviousOf(slot)?.TaskDefinition;
         if (wanted == _world.Definition(slot, revision))
-            Fail("not-twice", $"{Name(slot)} runs what the roll wants it to run, and is stopped again");
+            Fail("not-twice", $"{Name(slot)} is stopped again although it already runs the roll's target revision");
     }
 
     private void OneZone(int slot, string does)
@@ -215,13 +215,13 @@ internal sealed partial class WorldChecks
         var down = voters.Count(
             id => state.NodeById(id) is not { } voter || _world.SlotOf(voter.Name) is var at && (at == slot || IsGoing(at)));
         if (voters.Contains(node.Id) && down * 2 >= voters.Count)
-            Fail("voters", $"{name} is stopped: {down} of {voters.Count} voters are down then");
+            Fail("voters", $"stopping {name} leaves {down} of {voters.Count} voting nodes down");
         // All master-eligible nodes in the cluster vote, but an even number's last one.
         var whole = (state.Nodes.Count(member => member.Roles.IsMasterEligible() && !IsExcluded(state, member)) - 1) | 1;
         if (voters.Count < whole)
             Fail(
-                "voters-whole", $"{name} is stopped while {voters.Count} of {whole} vote: one loss more than planned, and "
-                    + "nobody is elected");
+                "voters-whole", $"{name} is stopped while only {voters.Count} of {whole} nodes are in the voting configuration: "
+                    + "one unplanned node failure would prevent a master election");
     }
 
     /// <summary>A roll of a resting cluster that nothing disturbs never waits for nothing, and takes a zone at once.</summary>
@@ -230,10 +230,10 @@ internal sealed partial class WorldChecks
         if (_world.Scenario.Weather is not null) return;
         if (_world.Scenario.Faults is [var first, ..] && _world.Queue.Now - _world.Begun >= TimeSpan.FromSeconds(first.At)) return;
         var pause = _world.Queue.Now - (_wholeSince > _runBegan ? _wholeSince : _runBegan);
-        if (_wholeSince is not null && pause > LongestPause) Fail("in-time", $"{does} {pause:m\\:ss} after everything was back");
+        if (_wholeSince is not null && pause > LongestPause) Fail("in-time", $"{does} too late, {pause:m\\:ss} after full recovery");
         var most = 1 + _world.Scenario.Slots.Select(slot => slot.Zone).Distinct().Count();
         if (++_sets > most && _world.Scenario.Change == ChangeKind.SameVersion)
-            Fail("in-time", $"{does} as the first of set {_sets}: a canary and each zone are {most}");
+            Fail("in-time", $"{does} to begin restart set {_sets}, but {most} sets are enough: the canary and one for each zone");
     }
 
     private void Copies(int slot, string name, ElasticsearchNode node, ClusterState state, bool isFirstOfASet)
@@ -254,7 +254,7 @@ internal sealed partial class WorldChecks
         for (var other = 0; other < _stoppedByUs.Length; other++)
         {
             if (_world.Nodes.IsBesideItsVolume(other) && !_world.Nodes.IsBesideItsVolume(slot))
-                Fail("own-data", $"{name} is stopped while {Name(other)} runs beside its volume");
+                Fail("own-data", $"{name} is stopped while {Name(other)} runs with a data path outside its volume");
         }
     }
 
@@ -265,9 +265,9 @@ internal sealed partial class WorldChecks
     private void Surroundings(string name, ClusterState state)
     {
         if (IsLong(_trouble.ForeignSince) && _trouble.ForeignStands(state))
-            Fail("leftovers", $"{name} is stopped while somebody else's setting, exclusion or record stands");
+            Fail("leftovers", $"{name} is stopped while somebody else's setting, exclusion or shutdown record is in effect");
         if (IsLong(_killedStop) && _world.Store.Record is { Direction: RollDirection.Forward })
-            Fail("graceful-stop", $"{name} is stopped after another stop of this run ended in 137");
+            Fail("graceful-stop", $"{name} is stopped although a node that this run stopped earlier was killed (exit code 137)");
         var full = state.Nodes.FirstOrDefault(member =>
             member.Roles.HoldsData() && member.Volume.OtherBytes > 0 && member.Volume.UsedBytes >= 0.85 * member.Volume.TotalBytes);
         if (full is not null && IsLong(_trouble.DiskFullSince))
@@ -294,7 +294,7 @@ internal sealed partial class WorldChecks
     private void Launched(int slot, SimImage image, Volume volume)
     {
         if (volume.LastVersion is { } last && image.Version < last)
-            Fail("downgrade", $"{Name(slot)}: {image.Version} is started on a data path of {last}");
+            Fail("downgrade", $"{Name(slot)}: version {image.Version} is started on a data path that version {last} has used");
     }
 
     private void StopEnded(int slot, int? exitCode)

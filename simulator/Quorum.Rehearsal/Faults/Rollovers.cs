@@ -4,7 +4,7 @@ using Quorum.Rehearsal.World;
 
 namespace Quorum.Rehearsal.Faults;
 
-/// <summary>A data stream that rolls over, and the lifecycle policy that works on its former write index.</summary>
+/// <summary>Simulates a data stream that rolls over, and the lifecycle policy that processes its previous write index.</summary>
 internal sealed class Rollovers(SimWorld world, bool hasLifecycle)
 {
     private const string Prefix = "stream-";
@@ -23,11 +23,11 @@ internal sealed class Rollovers(SimWorld world, bool hasLifecycle)
         if (world.Search.CreateIndex(master, $"{Prefix}{++_generation}", shards: 2) is not { } created) return;
 
         _written = created;
-        world.Trace?.Line($"weather: rollover to {created.Name}");
+        world.Trace?.Line($"background load: rollover to {created.Name}");
         var expired = state.Indices.Where(index => index.Name.Contains(Prefix, StringComparison.Ordinal)).Except([former, created]);
         foreach (var index in expired.ToList()) world.Search.DeleteIndex(master, index!.Name);
 
-        // ILM's step before these actions waits until every copy has started.
+        // ILM waits until every copy has started before it shrinks, downsamples or merges an index.
         if (hasLifecycle && former is not null && former.Shards.All(shard => shard.ActiveCopies == shard.Copies.Count)) Age(former);
     }
 
@@ -42,10 +42,13 @@ internal sealed class Rollovers(SimWorld world, bool hasLifecycle)
             default: _action.MergeClone(duration); break;
         }
 
-        world.Trace?.Line($"weather: ILM begins {index.LifecycleStep?.Action} of {index.Name}");
+        world.Trace?.Line($"background load: ILM begins {index.LifecycleStep?.Action} of {index.Name}");
     }
 
-    /// <summary>ILM chooses a node that can take a copy of every shard, so none that is older than a primary's.</summary>
+    /// <summary>
+    /// Chooses the node for a shrink. The node must accept a copy of every shard, so its version cannot be older than that of any primary's
+    /// node.
+    /// </summary>
     private static ElasticsearchNode NodeForShrink(IndexState index) =>
         index.Shards.Select(shard => shard.Primary.Target ?? shard.Primary.Node!).MaxBy(node => node.Version)!;
 }

@@ -3,13 +3,15 @@ using Quorum.Rehearsal.Scenarios;
 
 namespace Quorum.Rehearsal.Faults;
 
-/// <summary>Nodes that run on another cluster's state: they answer, and never join.</summary>
+/// <summary>Faults that give a node another cluster's state. Such a node responds to requests but never joins the cluster.</summary>
 internal sealed partial class Troubles
 {
-    /// <summary>By slot: what its volume held before.</summary>
+    /// <summary>The cluster state that each slot's volume held before the fault.</summary>
     private readonly Dictionary<int, (string? Uuid, IReadOnlyList<string> Voters)> _ownStates = [];
 
-    /// <summary>An outsider that a request of this moment goes to; null when it goes to none.</summary>
+    /// <summary>
+    /// Returns the node outside the cluster that receives the current request, or null if the fault does not affect this request.
+    /// </summary>
     public ElasticsearchNode? AskedOutsider(FaultKind kind) =>
         _active[(int)kind] is [var fault, ..] && _world.Nodes.Current[fault.Slot] is { HttpOpen: true, Paused: false, Cluster: null } node
         && Strikes(kind)
@@ -30,7 +32,7 @@ internal sealed partial class Troubles
         if (!_ownStates.Remove(slot, out var own)) return;
         var volume = _world.Nodes.Volumes[slot];
         (volume.ClusterUuid, volume.VotingConfiguration) = own;
-        // The node looks for its cluster again.
+        // Resetting the network partitions makes the node retry cluster discovery.
         Recut();
     }
 }

@@ -4,13 +4,17 @@ using Quorum.Rehearsal.World;
 
 namespace Quorum.Rehearsal.Faults;
 
-/// <summary>New nodes that join, but cannot take their shards: they lack a word list, or have the wrong attribute.</summary>
+/// <summary>
+/// Faults in which new nodes join but cannot hold their shards, because they lack a word list or have the wrong node attribute.
+/// </summary>
 internal sealed partial class Troubles
 {
     private HashSet<string> _files = [];
     private int _barredBox;
 
-    /// <summary>On every slot, or on the fault's alone.</summary>
+    /// <summary>
+    /// Applies an active fault to the configuration of a starting node. The fault affects either all slots or a single slot.
+    /// </summary>
     public NodeStart NewNode(int slot, NodeStart planned)
     {
         if (_active[(int)FaultKind.CannotTakeShards].Find(each => each.Slot == slot || each.Slot % 2 == 0) is not { } fault) return planned;
@@ -24,7 +28,10 @@ internal sealed partial class Troubles
 
     public bool IsUnfit(ElasticsearchNode? node) => node?.Start.ConfigFiles is { Count: 0 } || IsBarred(node);
 
-    /// <summary>A person copies the file to the running nodes, changes the indices' filter, and has failed copies tried again.</summary>
+    /// <summary>
+    /// Repairs the fault as an operator would: copies the word list to the running nodes, changes the indices' allocation filter and
+    /// retries failed allocations.
+    /// </summary>
     private void MakeFit()
     {
         _files.Add(SimWorld.WordList);

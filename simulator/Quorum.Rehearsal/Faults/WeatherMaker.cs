@@ -5,10 +5,10 @@ using Quorum.Rehearsal.World;
 
 namespace Quorum.Rehearsal.Faults;
 
-/// <summary>Keeps copies moving, indices rolling over and snapshots running, as the scenario's weather says.</summary>
+/// <summary>Generates the scenario's background load: shard relocations, index rollovers and snapshots.</summary>
 internal sealed class WeatherMaker(SimWorld world, Weather weather)
 {
-    /// <summary>The fastest volume copies this many times as fast as the slowest.</summary>
+    /// <summary>The ratio between the copy speeds of the fastest and the slowest volume.</summary>
     private const int RateSpread = 16;
 
     private static readonly TimeSpan MoveEvery = TimeSpan.FromSeconds(5);
@@ -24,11 +24,11 @@ internal sealed class WeatherMaker(SimWorld world, Weather weather)
         Repeat(TimeSpan.Zero, MoveEvery, KeepCopiesMoving);
         if (weather.RolloverEverySeconds > 0)
         {
-            // ILM would have to choose another node for a shrink when one leaves for good, and that is not modelled.
+            // ILM is simulated only if all nodes stay. The model cannot move a shrink to another node when its node is removed.
             var keepsItsNodes = world.Scenario is { Reshaping: null, Change: not ChangeKind.MovedData };
             var rollovers = new Rollovers(world, weather.HasLifecycle && keepsItsNodes);
 
-            // Where recoveries are slow, even an empty copy takes that long in the model. The cluster must get green in between.
+            // With slow recoveries, even an empty copy is slow in the model. Leave time for the cluster to turn green between rollovers.
             Repeat(MoveEvery, TimeSpan.FromSeconds(weather.RolloverEverySeconds + 5 * world.Scenario.RecoverySeconds), rollovers.RollOver);
         }
 
@@ -57,13 +57,13 @@ internal sealed class WeatherMaker(SimWorld world, Weather weather)
         {
             var shard = OneOf(OneOf(state.Indices).Shards);
 
-            // Each move of a primary starts its replicas' recoveries again. If it went on moving, those would never end.
+            // Relocating a primary restarts the recoveries of its replicas. They would never finish if the primary kept moving.
             if (shard.Copies.Exists(each => each.State is CopyState.Initializing or CopyState.Relocating)) continue;
 
             var copy = OneOf(shard.Copies);
             if (!Move(state, copy, OneOf(state.Nodes))) continue;
 
-            // Awareness counts a moving copy at its target, so another copy may enter the zone that this one has not left yet.
+            // Allocation awareness counts a relocating copy in its target zone, so a second copy may already move into the source zone.
             var sameZone = state.Nodes.FindAll(node => node.Zone == copy.Node!.Zone);
             Move(state, OneOf(shard.Copies), OneOf(sameZone));
         }
@@ -73,7 +73,7 @@ internal sealed class WeatherMaker(SimWorld world, Weather weather)
     {
         if (world.Search.Move(state.Master!, copy, target) != UpdateOutcome.Done) return false;
 
-        world.Trace?.Line($"weather: {copy} moves to {target.Name}");
+        world.Trace?.Line($"background load: {copy} moves to {target.Name}");
         return true;
     }
 

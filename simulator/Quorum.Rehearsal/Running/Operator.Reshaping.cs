@@ -5,16 +5,20 @@ using Quorum.Rollout.Reshaping;
 
 namespace Quorum.Rehearsal.Running;
 
-/// <summary>What people do around a reshaping.</summary>
+/// <summary>The simulated operator's actions during a reshaping.</summary>
 internal sealed partial class Operator
 {
-    /// <summary>By then the last call of a killed runner has arrived. No other runner has got its lock yet.</summary>
+    /// <summary>
+    /// A delay that is long enough for a killed runner's last call to arrive, but too short for another runner to acquire the lock.
+    /// </summary>
     private static readonly TimeSpan LastCall = TimeSpan.FromSeconds(5);
 
     private Shape _shape = null!;
     private int _wanted = SimWorld.NewRevision;
 
-    /// <summary>The other shape is deployed first, as a halt has asked.</summary>
+    /// <summary>
+    /// Whether the operator is following a halted run's advice to deploy the other cluster shape before the desired shape.
+    /// </summary>
     private bool _isOnDetour;
 
     private void Prepare(Reshaping plan)
@@ -22,7 +26,7 @@ internal sealed partial class Operator
         var poll = TimeSpan.FromSeconds(plan.PollSeconds);
         _policy = _policy with { Poll = new() { Shortest = poll / 2, Longest = poll } };
         Declare(detour: false);
-        // Just too late for the first run to refuse it.
+        // Add the allocation filter just after the first run's initial checks, which would otherwise refuse the reshaping.
         if (plan.IsPinned) Later(1, () => KeepIndexOff(string.Join(',', plan.New)));
         if (plan.DeadSlot is { } slot) Later(plan.DiesAt, () => _watched.Trouble.LoseForGood(slot));
         if (plan.TakenBackAt is { } at) Later(at, TakeBack);
@@ -35,7 +39,9 @@ internal sealed partial class Operator
         _watched.Checks.Declare(_shape);
     }
 
-    /// <summary>What a person reads in the failed slot's log: it has shard data but no data role.</summary>
+    /// <summary>
+    /// Returns whether the failed slot has shard data but no data role. An operator would learn this from the slot's log.
+    /// </summary>
     private bool HasStrayShards(RollResult halted)
     {
         var slot = halted.Goal.Slots[halted.Decision.Slots.First];
@@ -51,7 +57,7 @@ internal sealed partial class Operator
 
     private void TakeBack()
     {
-        _world.Trace?.Line("the former shape is declared again");
+        _world.Trace?.Line("the operator reverts to the previous cluster shape");
         (_shape, _wanted, _isOnDetour) = (_world.Shape(SimWorld.OldRevision), SimWorld.OldRevision, false);
         var isAtWork = _world.Store.Owner is not null && _alive.Count > 0;
         _alive.ToList().ForEach(runner => runner.Kill());

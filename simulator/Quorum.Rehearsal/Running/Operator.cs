@@ -166,7 +166,8 @@ internal sealed partial class Operator
         if (_watched.Trouble.Ended && --_patience < 0)
         {
             End = RehearsalEnd.Stuck;
-            Problem = $"{PatientRuns} runs after the last fault did not arrive; the last ones: {string.Join("; ", Ends.TakeLast(3))}";
+            Problem = $"the change is unfinished {PatientRuns} runs after the last fault; "
+                + $"the latest outcomes were: {string.Join("; ", Ends.TakeLast(3))}";
             return;
         }
         _scheduled = true;

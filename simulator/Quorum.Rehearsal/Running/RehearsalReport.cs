@@ -70,9 +70,9 @@ public sealed class RehearsalReport(RehearsalOptions options)
             .Append($"speed: {Rehearsals / seconds:N0} rehearsals/s, {_virtual.TotalHours:N0} h in {seconds:0.0} s\n")
             .Append(
                 $"violations: {Count(RehearsalEnd.Violated)}, stuck: {Count(RehearsalEnd.Stuck)}, crashed: {Count(RehearsalEnd.Crashed)}\n")
-            .Append($"ends: {Most(_ends)}\n")
-            .Append($"single runs: {Most(_runEnds)}\n")
-            .Append($"faults that struck ({KindsHit} of {_hits.Length} kinds): ")
+            .Append($"outcomes of rehearsals: {Most(_ends)}\n")
+            .Append($"outcomes of single runs: {Most(_runEnds)}\n")
+            .Append($"faults injected ({KindsHit} of {_hits.Length} kinds): ")
             .Append(Most(Enum.GetValues<FaultKind>().Select(kind => KeyValuePair.Create($"{kind}", _hits[(int)kind]))))
             .Append('\n');
         foreach (var failure in Failures) text.Append(failure).Append('\n');

@@ -120,10 +120,10 @@ public static class Rehearse
         var limit = world.Begun + TimeSpan.FromSeconds(world.Scenario.SafetySeconds) + LivenessLimit;
         for (var events = 0L; people.End is null && checks.Violations.Count == 0; events++)
         {
-            if (!world.Queue.Step()) return "nothing is going to happen any more";
+            if (!world.Queue.Step()) return "the change is unfinished, and the simulation has no more events";
             checks.AfterEvent();
-            if (world.Queue.Now > limit) return $"no end {LivenessLimit.TotalHours:0} h after the last fault";
-            if (events > MostEvents) return $"{MostEvents} events did not bring it to an end";
+            if (world.Queue.Now > limit) return $"the change is unfinished {LivenessLimit.TotalHours:0} h after the last fault";
+            if (events > MostEvents) return $"the change is unfinished after {MostEvents} simulated events";
         }
         var seconds = (world.Queue.Now - world.Begun).TotalSeconds;
         if (people.Calls > CallsToBegin + MostCallsPerSecond * seconds)

@@ -179,7 +179,7 @@ internal sealed class SimElasticsearch(WatchedWorld watched, SimRunner runner, S
         if (stale is not null) return stale;
         if (Via() is not { Cluster: { } state } via) return ClusterSnapshot.Unreachable(at, "no node that answers has a master", slots);
         if (watched.Trouble.AskedOutsider(FaultKind.NotJoinedWith401) is { } refusing && runner.Hooks.BlamesLogin(Survey(refusing)))
-            watched.Checks.Fail("right-blame", $"the password is blamed for the 401 of {refusing.Name}, and {via.Name} accepts it");
+            watched.Checks.Fail("right-blame", $"a 401 from {refusing.Name} is blamed on the password, which {via.Name} accepts");
         if (watched.Trouble.AskedOutsider(FaultKind.NotJoined) is not { } outsider)
             return _reader.Read(state, watched.World.DiskRevision, at);
         // It lists itself alone. The other requests need a master, so a member answers them.
@@ -291,5 +291,5 @@ internal sealed class TraceEvents(Trace trace, SimRunner runner) : IRollEvents
     public void Decided(Observation observation, Goal goal, Policy policy, Decision decision) =>
         trace.Line($"{runner.Owner.Name} decides: {decision.Kind}: {decision.Explain(observation, goal, policy)}");
 
-    public void Troubled(DateTimeOffset at, string what) => trace.Line($"{runner.Owner.Name} troubled: {what}");
+    public void Troubled(DateTimeOffset at, string what) => trace.Line($"{runner.Owner.Name} reports a problem: {what}");
 }

@@ -6,7 +6,7 @@ using Quorum.Rollout.Reshaping;
 
 namespace Quorum.Rehearsal.Running;
 
-/// <summary>The calls of a reshaping, made on the models.</summary>
+/// <summary>Runs the API calls of a reshaping against the ECS and Elasticsearch models.</summary>
 internal sealed class SimReshapePort(WatchedWorld watched, SimRunner runner) : IReshapePort
 {
     private readonly SimWorld _world = watched.World;

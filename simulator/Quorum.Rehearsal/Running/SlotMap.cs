@@ -5,11 +5,12 @@ using Quorum.Rollout;
 namespace Quorum.Rehearsal.Running;
 
 /// <summary>
-/// Renumbers slots by name, as the real adapters do. The world counts all its slots, and a roll in a reshaping may have only some of them.
+/// Translates slot numbers by matching slot names, as the real adapters do. The simulation numbers all slots, but a roll during a reshaping
+/// may include only some of them.
 /// </summary>
 internal sealed class SlotMap(int[] sources, int[] targets)
 {
-    /// <summary>From the world's numbers to the goal's; null when they are the same.</summary>
+    /// <summary>Returns the map from the simulation's slot numbers to the goal's slot numbers, or null if they are the same.</summary>
     public static SlotMap? Of(SimWorld world, Goal? goal) => goal is null || goal.Slots.Length == world.Scenario.Slots.Length ? null : new(
         [.. goal.Slots.Select(slot => world.SlotOf(slot.Name))],
         [.. world.Scenario.Slots.Select(slot => goal.IndexOf(slot.Name) is >= 0 and var index ? index : ClusterSnapshot.Foreign)]);

@@ -26,7 +26,7 @@ public static class TraceFile
         File.WriteAllText(path, JsonSerializer.Serialize(content, Json));
         var why = result.Violations.IsEmpty ? result.Problem : result.Violations[0].Text;
         return $"FAILED seed {scenario.Seed}: {result.Failure}: {why}\n"
-            + $"  {scenario.Slots.Length} slots, {scenario.Faults.Length} faults left; ./build.sh Rehearse --replay {path}";
+            + $"  Reduced to {scenario.Slots.Length} slots and {scenario.Faults.Length} faults: ./build.sh Rehearse --replay {path}";
     }
 
     public static Scenario Read(string path)
@@ -37,7 +37,7 @@ public static class TraceFile
             if (content is { Format: Format, Scenario: { } scenario }) return scenario;
             throw new StageException(
                 $"{path} is not a trace of this version (format {content?.Format}, expected {Format})",
-                "play its seed again: ./build.sh Rehearse --seed N");
+                "run the trace's seed again: ./build.sh Rehearse --seed N");
         }
         catch (Exception unreadable) when (unreadable is IOException or JsonException or UnauthorizedAccessException)
         {

@@ -32,7 +32,7 @@ public static class LiveScenario
         if (problems.Count > 0)
             throw new StageException(
                 $"this cluster cannot be rehearsed as it is: {string.Join("; ", problems)}",
-                "fix what is named, or rehearse without this cluster: ./build.sh Rehearse");
+                "fix the listed problems, or rehearse on generated clusters: ./build.sh Rehearse");
         var indices = observation.Cluster.Shards.GroupBy(shard => shard.Index).Select(shards => new IndexPlan(
             shards.Key,
             shards.Count(),
@@ -81,7 +81,7 @@ public static class LiveScenario
             Refuse(!ecs.Slots[slot].Exists, $"{name} has no service");
             Refuse(ecs.Slots[slot].Exists && cluster.Nodes[slot] is null, $"{name} is not in the cluster");
             var isVotingOnly = (goal.Slots[slot].Roles & SlotRoles.VotingOnly) != 0;
-            Refuse(isVotingOnly, $"{name} is voting_only, which the model does not have as a slot's role");
+            Refuse(isVotingOnly, $"{name} is voting_only, a role that the simulator does not support");
         }
         var versions = cluster.Nodes.OfType<NodeView>().Select(node => node.Version).Distinct().Order().ToList();
         Refuse(observation.Bootstrapped is null, "it has not formed yet");
@@ -90,13 +90,13 @@ public static class LiveScenario
         Refuse(isUnderWay, $"a roll is under way or halted ({record.RollId})");
         Refuse(
             goal.Masters.Count < 3 || goal.Zones.Length < 2,
-            $"{goal.Masters.Count} master-eligible slots in {goal.Zones.Length} zones are no cluster that can be rolled without an outage");
+            $"{goal.Masters.Count} master-eligible slots in {goal.Zones.Length} zones are too few for a roll without an outage");
         Refuse(cluster.Health != HealthStatus.Green, $"it is {cluster.Health.ToString().ToLowerInvariant()}, not green");
-        Refuse(cluster.ForeignVoters + cluster.AbsentVoters > 0, "voters that are no slot's node");
+        Refuse(cluster.ForeignVoters + cluster.AbsentVoters > 0, "the voting configuration has nodes that do not belong to a slot");
         foreach (var index in cluster.Shards.GroupBy(shard => shard.Index))
         {
-            Refuse(index.Any(shard => shard.StartedElsewhere > 0), $"index {index.Key} has copies on nodes that are no slot's");
-            Refuse(TierOf(index.First(), goal) is null, $"index {index.Key} lies on slots of no common tier");
+            Refuse(index.Any(shard => shard.StartedElsewhere > 0), $"index {index.Key} has copies on nodes that do not belong to a slot");
+            Refuse(TierOf(index.First(), goal) is null, $"index {index.Key} is on slots that have no data tier in common");
         }
         return problems;
 

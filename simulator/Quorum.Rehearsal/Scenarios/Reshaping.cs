@@ -3,28 +3,30 @@ using Quorum.Rollout;
 
 namespace Quorum.Rehearsal.Scenarios;
 
-/// <summary>The shape that a scenario's cluster is to get, and what gets in the way beside the faults.</summary>
-/// <param name="New">Names of the slots that have an instance and no service at first.</param>
-/// <param name="Declared">Roles by slot name. A slot that is not in here leaves.</param>
+/// <summary>The target shape of a scenario's cluster, and any obstacles in addition to the injected faults.</summary>
+/// <param name="New">The names of the slots that initially have an instance but no ECS service.</param>
+/// <param name="Declared">The target roles by slot name. A slot that is not listed is removed.</param>
 public sealed record Reshaping(ImmutableArray<string> New, IReadOnlyDictionary<string, SlotRoles> Declared)
 {
-    /// <summary>Also the slots that keep their roles get another revision.</summary>
+    /// <summary>Whether slots whose roles do not change also get a new task definition revision.</summary>
     public bool NewImage { get; init; }
 
-    /// <summary>Seconds after which the runner is killed and the former shape is declared again.</summary>
+    /// <summary>The number of seconds after which the runner is killed and the previous cluster shape is declared again.</summary>
     public double? TakenBackAt { get; init; }
 
-    /// <summary>A leaving slot that loses its instance at <see cref="DiesAt"/> and gets no other.</summary>
+    /// <summary>A slot that is being removed and permanently loses its instance at <see cref="DiesAt"/>.</summary>
     public int? DeadSlot { get; init; }
 
     public double DiesAt { get; init; }
 
-    /// <summary>An index may not go to the new slots until a halt tells a person so.</summary>
+    /// <summary>
+    /// Whether an allocation filter keeps an index off the new slots. The operator removes the filter when a halted run reports it.
+    /// </summary>
     public bool IsPinned { get; init; }
 
-    /// <summary>The name of the refusal that it must end with; null when it can be done.</summary>
+    /// <summary>The name of the expected refusal, or null if the reshaping is possible.</summary>
     public string? Refusal { get; init; }
 
-    /// <summary>Longest pause between two looks. Looks are most of a seed's cost.</summary>
+    /// <summary>The longest interval between two polls. Polls account for most of a rehearsal's running time.</summary>
     public double PollSeconds { get; init; } = 15;
 }

@@ -4,7 +4,7 @@ using Group = (string Name, Quorum.Rollout.SlotRoles Roles);
 
 namespace Quorum.Rehearsal.Scenarios;
 
-/// <summary>Makes a reshaping from a seed: from one shape to any other. Each group has a slot in each of three zones.</summary>
+/// <summary>Generates a reshaping between two cluster shapes from a seed. Each node group has one slot in each of three zones.</summary>
 public static class ReshapingGenerator
 {
     private const SlotRoles Master = SlotRoles.Master, Data = SlotRoles.Data;
@@ -38,9 +38,9 @@ public static class ReshapingGenerator
         if (random.Chance(0.03)) scenario = With(scenario, plan => plan with { PollSeconds = Policy.Default.Poll.Longest.TotalSeconds });
         return scenario with
         {
-            // Somebody else's revision would have roles of its own, and nothing can be promised about those.
+            // Exclude deployments by other people: their revisions could set any node roles, so the invariants would not apply.
             Faults = faults.RemoveAll(fault => fault.Kind == FaultKind.ForeignDeploy),
-            // While any copy moves, a drain that cannot end is not told from one that waits for its turn.
+            // A pinned index gets no background load: while any copy is relocating, a blocked drain looks the same as a queued drain.
             Weather = scenario.Reshaping!.IsPinned ? null : Weather.Draw(random.Fork("weather")),
             SafetySeconds = safety,
             SettingMode = random.Chance(0.3),
@@ -49,7 +49,7 @@ public static class ReshapingGenerator
         };
     }
 
-    /// <summary>Without faults, with one small index.</summary>
+    /// <summary>Returns a reshaping scenario with one small index and no faults.</summary>
     internal static Scenario Between(ulong seed, Group[] from, Group[] to)
     {
         var (before, after) = (SlotsOf(from), SlotsOf(to));

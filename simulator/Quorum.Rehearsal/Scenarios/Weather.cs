@@ -2,25 +2,27 @@ using Quorum.Models.Kernel;
 
 namespace Quorum.Rehearsal.Scenarios;
 
-/// <summary>What a healthy cluster does all day. Unlike a fault, it excuses nothing and does not end before the roll does.</summary>
-/// <param name="Moves">How many copies are kept moving, as by tiers or a rebalancing.</param>
-/// <param name="SnapshotEverySeconds">The schedule of the snapshots; 0: there are none.</param>
+/// <summary>
+/// The background load of a healthy cluster. Unlike a fault, it lasts for the entire roll and never suspends an invariant.
+/// </summary>
+/// <param name="Moves">How many shard copies are kept relocating, as during tier migration or rebalancing.</param>
+/// <param name="SnapshotEverySeconds">The interval between snapshots, or 0 for no snapshots.</param>
 /// <param name="SnapshotSeconds">How long each snapshot takes.</param>
-/// <param name="SlowestBytesPerSecond">Each volume copies at its own rate, which is at least this.</param>
+/// <param name="SlowestBytesPerSecond">The minimum copy speed. Each volume has its own speed.</param>
 public sealed record Weather(int Moves, double SnapshotEverySeconds, double SnapshotSeconds, long SlowestBytesPerSecond)
 {
     private const double Share = 0.3;
 
-    /// <summary>A rehearsal's roll is short, and is to meet a snapshot.</summary>
+    /// <summary>The latest start of the first snapshot. The default is early so that even a short roll overlaps with a snapshot.</summary>
     public double FirstSnapshotWithinSeconds { get; init; } = 300;
 
-    /// <summary>How often an index rolls over; 0: never.</summary>
+    /// <summary>The interval between index rollovers, or 0 for no rollovers.</summary>
     public double RolloverEverySeconds { get; init; }
 
-    /// <summary>ILM shrinks, downsamples or merges indices that have rolled over.</summary>
+    /// <summary>Whether ILM shrinks, downsamples or merges indices that have rolled over.</summary>
     public bool HasLifecycle { get; init; }
 
-    /// <returns>Null for most seeds.</returns>
+    /// <returns>A random background load, or null (no load) for most seeds.</returns>
     internal static Weather? Draw(SeededRandom random) => random.Chance(Share) ? Any(random) : null;
 
     internal static Weather Any(SeededRandom random)

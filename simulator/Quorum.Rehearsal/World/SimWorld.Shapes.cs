@@ -4,10 +4,12 @@ using Quorum.Rollout.Reshaping;
 
 namespace Quorum.Rehearsal.World;
 
-/// <summary>In a reshaping the old revision has a slot's former roles, and the new one its declared roles.</summary>
+/// <summary>
+/// Cluster shapes during a reshaping. A slot's old revision has its previous roles, and its new revision has the declared roles.
+/// </summary>
 public sealed partial class SimWorld
 {
-    /// <summary>A slot that gets no instance.</summary>
+    /// <summary>The slot whose lost instance is not replaced, if any.</summary>
     internal int? DeadSlot { get; set; }
 
     internal SlotRoles RolesOf(int slot, int revision) =>
@@ -22,7 +24,7 @@ public sealed partial class SimWorld
         return mapped;
     }
 
-    /// <param name="revision">The old one: the shape that the cluster had at first.</param>
+    /// <param name="revision">The old revision selects the cluster's initial shape. Any other revision selects the target shape.</param>
     internal Shape Shape(int revision)
     {
         var plan = Scenario.Reshaping!;

@@ -13,8 +13,8 @@ using ShutdownRecord = Quorum.Rollout.ShutdownRecord;
 namespace Quorum.Rehearsal.World;
 
 /// <summary>
-/// One whole read of the Elasticsearch model. Node ids seen once are remembered, as the real reader does: a node that is away is an id
-/// only.
+/// Reads the complete state of the Elasticsearch model. Like the real reader, it remembers the slot of each node ID, because Elasticsearch
+/// reports only the ID of a node that is down.
 /// </summary>
 internal sealed class SnapshotReader(ClusterModel search, string[] slots, DateTimeOffset epoch)
 {
@@ -27,7 +27,7 @@ internal sealed class SnapshotReader(ClusterModel search, string[] slots, DateTi
     private (long Published, int Unsaved) _version;
     private (long Revision, int Disks, int Pending, int Unsaved) _seenAt;
 
-    /// <summary>The real adapter reads the sizes of shards only for a reshaping.</summary>
+    /// <summary>Whether to read shard sizes. The real adapter reads them only for a reshaping.</summary>
     public bool ReadsSizes { get; init; }
 
     public static SnapshotReader Of(SimWorld world) =>
@@ -36,7 +36,7 @@ internal sealed class SnapshotReader(ClusterModel search, string[] slots, DateTi
             ReadsSizes = world.Scenario.Reshaping is not null,
         };
 
-    /// <param name="diskRevision">It changes whenever a fault fills or empties a disk.</param>
+    /// <param name="diskRevision">A counter that changes whenever a fault fills or empties a disk.</param>
     public ClusterSnapshot Read(ClusterState state, int diskRevision, DateTimeOffset at)
     {
         _version = VersionOf(state);
@@ -46,10 +46,10 @@ internal sealed class SnapshotReader(ClusterModel search, string[] slots, DateTi
         return _seen = Read(state, state.Nodes, at);
     }
 
-    /// <summary>Returns true when the cluster state is that of the last read.</summary>
+    /// <summary>Returns true if the cluster state has not changed since the last read.</summary>
     public bool IsUnchanged(ClusterState state) => _version == VersionOf(state);
 
-    /// <param name="listed">The answer to the request for the nodes, which may come from another node than the rest.</param>
+    /// <param name="listed">The node list. It may come from a different node than the other responses.</param>
     public ClusterSnapshot Read(ClusterState state, IReadOnlyList<ElasticsearchNode> listed, DateTimeOffset at)
     {
         var count = slots.Length;
@@ -118,7 +118,7 @@ internal sealed class SnapshotReader(ClusterModel search, string[] slots, DateTi
         };
     }
 
-    /// <summary>The bytes that each recovery and each snapshot has copied.</summary>
+    /// <summary>Returns the number of bytes that each recovery and each snapshot has copied.</summary>
     public Dictionary<string, WorkDone> WorkDone(ClusterState state)
     {
         var recoveries = from index in state.Indices
@@ -133,7 +133,10 @@ internal sealed class SnapshotReader(ClusterModel search, string[] slots, DateTi
         static WorkDone Of(ShardGroup shard, double share) => new((long)(shard.Bytes * share), shard.Bytes);
     }
 
-    /// <summary>Elasticsearch publishes a state when a shard's snapshot ends, but the model does not.</summary>
+    /// <summary>
+    /// Returns the cluster state version and the number of unfinished shard snapshots. Elasticsearch increments the version when a shard
+    /// snapshot finishes, but the model does not.
+    /// </summary>
     private (long Published, int Unsaved) VersionOf(ClusterState state) =>
         (state.Version, state.ShardSnapshots.Count == 0 ? 0 : search.Unsaved(state).Count());
 
@@ -166,7 +169,7 @@ internal sealed class SnapshotReader(ClusterModel search, string[] slots, DateTi
            },
     ];
 
-    /// <summary>Parsed once, because a seed reads it thousands of times.</summary>
+    /// <summary>Returns the index's allocation filter. Filters are cached because a rehearsal reads them thousands of times.</summary>
     private AllocationFilter? FilterOf(IndexState index)
     {
         var text = string.Join(' ', index.Settings.Where(IsFilter).Select(Text));

@@ -2,12 +2,15 @@ using Quorum.Foundation;
 
 namespace Quorum.Workshop.Packing;
 
-/// <summary>What <c>dotnet new quorum</c> makes, with this clone's packages in it, so that it needs neither a feed nor the clone.</summary>
+/// <summary>
+/// Creates a repository with <c>dotnet new quorum</c> and copies this clone's packages into it. The repository then needs neither this
+/// clone nor a feed with Quorum's packages.
+/// </summary>
 internal sealed class NewRepository
 {
     private readonly string _root;
 
-    /// <exception cref="InputException">The folder is missing, has files, or is in this clone.</exception>
+    /// <exception cref="InputException">The folder is not specified, is not empty, or is inside this clone.</exception>
     public NewRepository(string root, string? folder)
     {
         _root = root;
@@ -32,7 +35,7 @@ internal sealed class NewRepository
         progress.Report(new("packages", "packing"));
         var version = await new Packages(_root).PackAsync(feed, release: null);
         progress.Report(new("repository", "writing"));
-        // A hive of its own leaves the user's installed templates as they are.
+        // Use a temporary template cache (hive), so that the user's installed templates do not change.
         var hive = Directory.CreateTempSubdirectory("quorum-new-").FullName;
         var template = Path.Combine(feed, $"Quorum.Templates.{version}.nupkg");
         try

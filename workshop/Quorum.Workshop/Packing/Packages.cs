@@ -5,7 +5,7 @@ using Quorum.Foundation;
 
 namespace Quorum.Workshop.Packing;
 
-/// <summary>Packs the assemblies that this build runs on, and the template that names them.</summary>
+/// <summary>Packs this build's assemblies, and the template that references them, as NuGet packages.</summary>
 internal sealed class Packages(string root)
 {
     private const int HashDigits = 10;
@@ -17,19 +17,22 @@ internal sealed class Packages(string root)
     public static bool HaveStandIns { get; } = typeof(Packages).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>()
         .Any(data => data is { Key: "QuorumPackages", Value: "standins" });
 
-    /// <summary>NuGet keeps the first package that it saw of a version. So only a release goes without a hash of its content.</summary>
-    /// <param name="release">The number of a release; null for packages of whatever this clone has.</param>
+    /// <summary>
+    /// Returns the package version. Except for releases, it includes a hash of the content, because NuGet caches packages by version and
+    /// would ignore changed content.
+    /// </summary>
+    /// <param name="release">The release version, or null for a development build of this clone.</param>
     public string VersionOf(Version? release) =>
         HaveStandIns ? $"{release ?? Present}-standins.h{Hash()}" : release?.ToString() ?? $"{Present}-local.h{Hash()}";
 
-    /// <summary>The release before this one, by the changelog's headings. Null for the first.</summary>
+    /// <summary>Returns the previous release according to the changelog's headings, or null if there is none.</summary>
     public Version? Before(Version release) => File.ReadLines(Path.Combine(root, "CHANGELOG.md"))
         .Select(line => line.Split(' ') is ["##", var text, ..] && Version.TryParse(text, out var version) ? version : null)
         .Where(version => version < release)
         .Max();
 
     /// <returns>The version.</returns>
-    /// <exception cref="StageException">The SDK refuses, e.g. because the API of the release before has changed.</exception>
+    /// <exception cref="StageException">Packing failed, for example because the API is incompatible with the previous release.</exception>
     public async Task<string> PackAsync(string feed, Version? release)
     {
         var version = VersionOf(release);
@@ -43,7 +46,8 @@ internal sealed class Packages(string root)
                 await File.WriteAllTextAsync(file, text.Replace(Template.Version, version, StringComparison.Ordinal));
             }
 
-            // A new major version may break the API. Stand-ins are other assemblies than those of a release.
+            // Skip the API compatibility check for a new major version, which may break the API, and for a build with stand-in packages,
+            // whose assemblies differ from the released ones.
             var last = release is not null && !HaveStandIns && Before(release) is { } before && before.Major == release.Major
                 ? $"{before}"
                 : "";

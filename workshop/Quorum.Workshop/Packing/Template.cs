@@ -6,13 +6,15 @@ using Quorum.Updates;
 
 namespace Quorum.Workshop.Packing;
 
-/// <summary>The files of a team's repository. Most are this repository's own, so nothing stands twice.</summary>
+/// <summary>The template files for a team's repository. Most are taken from Quorum's own repository to avoid duplication.</summary>
 internal static partial class Template
 {
-    /// <summary>Replaced when packing. <c>dotnet new</c> replaces <c>{{name}}</c>.</summary>
+    /// <summary>The version placeholder, which is replaced during packing. <c>dotnet new</c> replaces <c>{{name}}</c> later.</summary>
     public const string Version = "{{version}}";
 
-    /// <summary>The newest release that <c>images/known-versions.json</c> lists without a fault. A test holds it to that.</summary>
+    /// <summary>
+    /// The newest Elasticsearch release that has no known problem in <c>images/known-versions.json</c>. A test verifies this.
+    /// </summary>
     private const string FirstElasticsearch = "9.5.7";
 
     private const string BaseLock = "images/elasticsearch/base.lock.json";
@@ -28,7 +30,9 @@ internal static partial class Template
         "images/elasticsearch/config/jvm.options.d/quorum.options",
     ];
 
-    /// <summary><c>./build.sh Update</c> keeps these and the workflows up to date. The others are the team's from the first day.</summary>
+    /// <summary>
+    /// The files that <c>./build.sh Update</c> maintains, in addition to the workflows. The team maintains all other files.
+    /// </summary>
     private static readonly string[] Updated =
     [
         ".gitattributes", ".gitignore", "Directory.Build.props", "build.cmd", "build.ps1", "build.sh", "global.json",
@@ -43,13 +47,17 @@ internal static partial class Template
 
     private static readonly string[] Profiles = [".nuke/parameters.json", ".nuke/parameters.staging.json", ".nuke/parameters.prod.json"];
 
-    /// <summary>Better for a new cluster. This repository's own profiles lack them, because clusters that run would have to move.</summary>
+    /// <summary>
+    /// Recommended settings for new clusters. This repository's own profiles omit them, because existing clusters would have to migrate.
+    /// </summary>
     private static readonly (string Profile, string Key, string Value)[] ForNewClusters =
     [
         ("staging", "RepositoryName", "{{name}}/staging"), ("prod", "RepositoryName", "{{name}}/prod"),
     ];
 
-    /// <summary>The same for options of the infrastructure. A released cluster keeps its nightly snapshots.</summary>
+    /// <summary>
+    /// Recommended infrastructure options for new clusters. A cluster from an earlier release keeps its nightly snapshots.
+    /// </summary>
     private static readonly (string Profile, string Key, string Value)[] OptionsForNewClusters =
     [
         ("staging", "natGateways", "one"), ("staging", "snapshotInterval", "30m"), ("prod", "snapshotInterval", "30m"),
@@ -57,8 +65,8 @@ internal static partial class Template
 
     private static readonly string[] Workflows = ["deploy", "nightly", "plan", "refresh"];
 
-    /// <param name="source">Where the workflows that a team calls are; null: where this clone is from.</param>
-    /// <returns>Texts by path.</returns>
+    /// <param name="source">The location of the reusable workflows, or null to use this clone's remote repository.</param>
+    /// <returns>The content of each file, by path.</returns>
     public static SortedDictionary<string, string> Files(string root, WorkflowSource? source = null)
     {
         source ??= WorkflowSource.Of(root);
@@ -102,7 +110,10 @@ internal static partial class Template
         }
     }
 
-    /// <summary>A digest that this repository has pinned belongs to its own version, so the new entry has none.</summary>
+    /// <summary>
+    /// Returns the base image lock file for a new repository. It has no digest yet, because a digest pinned here is only valid for this
+    /// repository's Elasticsearch version.
+    /// </summary>
     private static string ForTheFirstVersion(string baseLock)
     {
         const string official = "docker.elastic.co/elasticsearch/elasticsearch:";
@@ -126,11 +137,11 @@ internal static partial class Template
     [GeneratedRegex("""(?<="(ClusterName|RepositoryName)": *")[^"]+(?=[-/])""")]
     private static partial Regex OurName();
 
-    // This repository deploys a cluster too. A new one must not point at its account or its state.
+    // Quorum's repository deploys its own cluster. A team's repository must not inherit that cluster's AWS account or Pulumi state.
     [GeneratedRegex("""(?<="(DeployAccount|InfraOptions)": *")(?!0{12})[^"]+|(?<="InfraOptions": *\{)[^}]+""")]
     private static partial Regex OurAccount();
 
-    // A marked line, and what is indented below it.
+    // Matches a line marked "# not in the template" and the indented block below it.
     [GeneratedRegex(@"(?m)^(?<indent> *)\S.* # not in the template\n(\k<indent> .*\n|\n)*")]
     private static partial Regex OnlyOurs();
 

@@ -5,15 +5,15 @@ using Quorum.Updates;
 
 namespace Quorum.Workshop.Packing;
 
-/// <summary>The GitHub repository and commit whose reusable workflows the template calls. What is not known is a placeholder.</summary>
-/// <param name="Warning">Why GitHub will not find them, and what to do.</param>
+/// <summary>The GitHub repository and commit whose reusable workflows the template calls. Unknown values are set to placeholders.</summary>
+/// <param name="Warning">The reason why GitHub will not find the workflows, and how to fix that.</param>
 internal sealed partial record WorkflowSource(string Repository, string Commit, string? Warning = null)
 {
     private const string NoRepository = TemplateLock.NoRepository, NoCommit = TemplateLock.NoCommit;
 
     public static WorkflowSource Of(string root) => Of(root, Environment.GetEnvironmentVariable("GITHUB_REPOSITORY"));
 
-    /// <param name="ofTheRun">In GitHub Actions, the repository that runs.</param>
+    /// <param name="ofTheRun">The repository of the current GitHub Actions run, if any.</param>
     public static WorkflowSource Of(string root, string? ofTheRun)
     {
         var inActions = !string.IsNullOrEmpty(ofTheRun);
@@ -22,17 +22,19 @@ internal sealed partial record WorkflowSource(string Repository, string Commit, 
         var commit = Git(root, "rev-parse", "--verify", "HEAD") ?? NoCommit;
         if (repository == NoRepository || commit == NoCommit)
             return new(repository, commit,
-                $"the workflows call the placeholder {(address.Success ? NoCommit : NoRepository)}, as this is no clone from GitHub: "
-                + "correct 'uses:' in the new .github/workflows, or give dotnet new quorum --workflows-repository and --workflows-commit");
+                $"the workflows call the placeholder {(address.Success ? NoCommit : NoRepository)}, because Quorum was not cloned from "
+                + "GitHub: correct 'uses:' in the new .github/workflows, "
+                + "or run dotnet new quorum with --workflows-repository and --workflows-commit");
 
         var pushed = inActions || Git(root, "branch", "--remotes", "--contains", commit) is not null;
         return new(repository, commit, pushed ? null : $"the workflows call {repository} at {commit}: push that commit before they run");
     }
 
-    /// <returns>Null without an answer: git may be missing, or the folder an unpacked archive.</returns>
+    /// <returns>Git's output, or null if git fails or prints nothing. For example, git may be missing, or the folder may be an unpacked
+    /// archive.</returns>
     private static string? Git(string root, params string[] arguments)
     {
-        // Without --git-dir, git would answer for a repository further up.
+        // Without --git-dir, git could use a repository in a parent folder.
         var start = new ProcessStartInfo("git", ["--git-dir", Path.Combine(root, ".git"), .. arguments])
         {
             RedirectStandardOutput = true,
@@ -52,7 +54,7 @@ internal sealed partial record WorkflowSource(string Repository, string Commit, 
         }
     }
 
-    // Only owner and name are taken: an address can hold a token.
+    // Capture only the owner and the repository name, because a remote URL can contain a token.
     [GeneratedRegex(@"(?i)^([a-z+]+://)?([^/]*@)?(ssh\.|www\.)?github\.com(:\d+)?[:/](?<name>[\w-]+/[\w.-]+?)(\.git)?/?$")]
     private static partial Regex OnGitHub();
 }

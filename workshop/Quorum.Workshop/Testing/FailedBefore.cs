@@ -8,8 +8,8 @@ internal static class FailedBefore
 {
     public const string FileName = "tests/cases/failed-before.txt";
 
-    /// <param name="lines">Each is a comment, or has a seed and the name of a test.</param>
-    /// <exception cref="StageException">A line names no test, for example because that test was renamed.</exception>
+    /// <param name="lines">The lines of the file. Each line is a comment, or a seed followed by a test name.</param>
+    /// <exception cref="StageException">A line does not match any test, for example because the test was renamed.</exception>
     public static List<TestCase> Among(IEnumerable<TestCase> tests, IEnumerable<string> lines)
     {
         var byName = tests.Where(test => test.Trial is null).ToLookup(test => test.DisplayName);
@@ -23,6 +23,6 @@ internal static class FailedBefore
                 problems.Add($"{FileName}, line {index + 1}: expected a seed and the full name of a test that needs no real nodes.");
         }
 
-        return problems is [] ? cases : throw new StageException(string.Join('\n', problems), "copy both from the run that failed");
+        return problems is [] ? cases : throw new StageException(string.Join('\n', problems), "copy the seed and name from the failed run");
     }
 }

@@ -5,19 +5,20 @@ using Quorum.Foundation;
 namespace Quorum.Workshop.Testing;
 
 /// <summary>
-/// Gives the build and the embedded AWS machine code (ReadyToRun) until it is disposed of. That pays after some 30 runs, and the tests
-/// make hundreds. Afterwards, Bench and Pack find them as people have them.
+/// Temporarily replaces the assemblies of the build and the embedded AWS with precompiled (ReadyToRun) versions. Precompiling saves time
+/// after about 30 runs, and the tests start hundreds. Disposal restores the originals, so that Bench and Pack use the same assemblies as
+/// users do.
 /// </summary>
 internal sealed class PrecompiledBuild(string root) : IDisposable
 {
-    /// <summary>A run needs much of these. The others would cost more than they save.</summary>
+    /// <summary>The most heavily used assemblies. Precompiling the others would take more time than it saves.</summary>
     private static readonly string[] Busy =
     [
         "Quorum.Stages", "localcloud/Quorum.LocalCloud", "localcloud/Quorum.Models", "Quorum.Build", "Quorum.Foundation",
         "Quorum.Infra", "Quorum.Rollout", "AWSSDK.Core", "Nuke.Build", "Serilog",
     ];
 
-    /// <summary>Tests often start the programs in these folders, which have their own copies.</summary>
+    /// <summary>Folders of programs that tests start often and that have their own copies of the assemblies.</summary>
     private static readonly string[] TestFolders =
     [
         "tests/Story.Tests/bin/Debug/net10.0/localcloud",
@@ -25,7 +26,9 @@ internal sealed class PrecompiledBuild(string root) : IDisposable
         "tests/Shared/PulumiDouble/bin/Debug/net10.0",
     ];
 
-    /// <summary>A project of its own, because a feed may lack the compiler.</summary>
+    /// <summary>
+    /// The project that downloads the ReadyToRun compiler. It is separate from the build because a NuGet feed may lack that package.
+    /// </summary>
     private static readonly string Project = $"""
         <Project Sdk="Microsoft.NET.Sdk">
           <PropertyGroup>
@@ -40,7 +43,7 @@ internal sealed class PrecompiledBuild(string root) : IDisposable
 
     private readonly List<string> _replaced = [];
 
-    /// <summary>Says why when it cannot: the build works without, only slower.</summary>
+    /// <summary>Precompiles the assemblies. A failure is only logged, because the build still works, although more slowly.</summary>
     public async Task TryCompileAsync(Action<string> say)
     {
         // Windows does not let a running program replace its own files.
@@ -64,7 +67,7 @@ internal sealed class PrecompiledBuild(string root) : IDisposable
         }
         catch (StageException failure)
         {
-            say($"not precompiled: {failure.Message.Split('\n')[0]}");
+            say($"continuing without precompiling the build: {failure.Message.Split('\n')[0]}");
         }
     }
 
@@ -101,6 +104,6 @@ internal sealed class PrecompiledBuild(string root) : IDisposable
                        let name = $"{package["name"]}".ToLowerInvariant()
                        select Path.Combine(cache.Key, name, $"{Environment.Version}", "tools", "crossgen2");
         return programs.FirstOrDefault(File.Exists)
-            ?? throw new StageException("the compiler's package has no program for this machine", StageException.SameCommand);
+            ?? throw new StageException("the Crossgen2 package has no compiler for this platform", StageException.SameCommand);
     }
 }

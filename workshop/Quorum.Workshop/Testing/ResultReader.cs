@@ -13,12 +13,12 @@ internal sealed class ResultReader(IEnumerable<TestCase> chosen)
     public IEnumerable<TestResult> Missing =>
         from test in _cases.Values
         where !_ended.Contains(test.ID)
-        let reason = _names.ContainsKey(test.ID) ? "it began, but did not end" : "it was chosen, but did not run"
+        let reason = _names.ContainsKey(test.ID) ? "the test started but did not finish" : "the test was selected but did not run"
         select new TestResult(Short(test, test.DisplayName), TestEnd.Failed, reason) { Case = test };
 
     public static bool IsMessage(string line) => line.StartsWith("{\"$type\"", StringComparison.Ordinal) && line.EndsWith('}');
 
-    /// <returns>Null for a line that ends no test.</returns>
+    /// <returns>The test result, or null if the line does not report a result.</returns>
     public TestResult? Read(string line)
     {
         if (!IsMessage(line)) return null;
@@ -34,7 +34,7 @@ internal sealed class ResultReader(IEnumerable<TestCase> chosen)
             "test-passed" => Ended(message, TestEnd.Passed, ""),
             "test-failed" => Ended(message, TestEnd.Failed, Failure(message)),
             "test-skipped" => Ended(message, TestEnd.Skipped, $"{message["Reason"]}"),
-            "test-not-run" => Ended(message, TestEnd.Skipped, "it runs only when it is asked for by name"),
+            "test-not-run" => Ended(message, TestEnd.Skipped, "the test runs only when it is selected by name"),
             _ => null,
         };
     }

@@ -2,7 +2,7 @@ using Tiers = Quorum.Testing.Tier;
 
 namespace Quorum.Workshop.Testing;
 
-/// <summary>A test, or one row of a theory, as its program lists it.</summary>
+/// <summary>A test, or one row of an xunit theory, as listed by the test program.</summary>
 internal sealed record TestCase(string ID, string DisplayName, string Class, Dictionary<string, string[]>? Traits = null)
 {
     private static readonly string[] Known = [Tiers.Test, Tiers.Ci, Tiers.Scheduled];
@@ -12,24 +12,26 @@ internal sealed record TestCase(string ID, string DisplayName, string Class, Dic
     /// <summary>The tests of one capability share a namespace.</summary>
     public string Namespace => string.Join('.', Class.Split('.')[..^1]);
 
-    /// <summary>The seed with which it has failed before. Null means the seed of the run.</summary>
+    /// <summary>The seed with which the test failed before, or null to use the current run's seed.</summary>
     public ulong? Seed { get; init; }
 
-    /// <summary>Its name for <c>--trials</c>. It is null unless the test needs a Docker engine.</summary>
+    /// <summary>The test's name for <c>--trials</c>, or null if the test does not need a Docker engine.</summary>
     public string? Trial => Values("Trial").FirstOrDefault();
 
-    /// <summary>It plays the whole law of interruptions for one situation.</summary>
+    /// <summary>Whether this test runs the complete interruption property test for one situation.</summary>
     public bool IsOfTheLaw => Values("Law").Contains("Interruptions");
 
     public bool IsOfEveryCommit => Values(Tiers.EveryCommit) is not [];
 
-    /// <summary>Tests with the same text here are played by one process, because they share something that is slow to make.</summary>
+    /// <summary>
+    /// The name of the test's fixture. Tests that share a fixture run in the same process, because the fixture is slow to create.
+    /// </summary>
     public string Fixture => Values("Fixture").FirstOrDefault(DisplayName);
 
-    /// <summary>How many usual tests take as long as this one.</summary>
+    /// <summary>The test's duration as a multiple of a typical test's duration.</summary>
     public int Weight => int.TryParse(Values("Weight").FirstOrDefault(), out var weight) ? weight : 1;
 
-    /// <summary>Why no job, or more than one, would play it; null when all is well.</summary>
+    /// <summary>The reason why the test would not run in exactly one CI job, or null if its tier is valid.</summary>
     public string? TierProblem => Values(Tiers.Name) switch
     {
         [_, _, ..] several => $"it is in the tiers {string.Join(" and ", several)}",

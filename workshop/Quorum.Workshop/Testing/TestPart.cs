@@ -3,19 +3,22 @@ using Quorum.Foundation;
 
 namespace Quorum.Workshop.Testing;
 
-/// <summary>One of several parts that take about the same time. Together they have each test once.</summary>
-/// <param name="Number">Counts from 1.</param>
+/// <summary>One of several subsets of the tests that take about equally long. Each test belongs to exactly one part.</summary>
+/// <param name="Number">The part's number, starting at 1.</param>
 internal sealed record TestPart(int Number, int Count)
 {
     private const int MostParts = 100, Shares = 5;
 
     public static TestPart Whole { get; } = new(1, 1);
 
-    /// <summary>The share also has the tests that are marked for every commit, and a test of each namespace.</summary>
+    /// <summary>
+    /// Whether this is <c>share</c>, the part that CI runs. It also includes all tests marked for every commit, and at least one test from
+    /// each namespace.
+    /// </summary>
     public bool IsAShare { get; private init; }
 
-    /// <param name="text">As in <c>2/5</c>, or <c>share</c> for the part that CI runs. Null means the whole.</param>
-    /// <exception cref="InputException">It is something else.</exception>
+    /// <param name="text">A part such as <c>2/5</c>, <c>share</c> for the part that CI runs, or null for all tests.</param>
+    /// <exception cref="InputException">The text is not a valid part.</exception>
     public static TestPart Parse(string? text)
     {
         if (text is null) return Whole;
@@ -27,12 +30,12 @@ internal sealed record TestPart(int Number, int Count)
         throw new InputException([new("TestPart", text, $"expected share, or one of at most {MostParts} parts, e.g. 2/5")]);
     }
 
-    /// <summary>Goes by names and weights only, so that jobs on different machines agree.</summary>
+    /// <summary>Returns the tests of this part. The split depends only on names and weights, so it is the same on every machine.</summary>
     public List<T> Of<T>(IReadOnlyList<T> items, Func<T, TestCase> testOf)
     {
         var own = items.Where(item => IsAShare && testOf(item).IsOfEveryCommit).ToHashSet();
 
-        // Tests that share a fixture stay together, or each part would make it again.
+        // Keep tests that share a fixture in the same part, so that the fixture is created only once.
         var groups = items.Except(own).GroupBy(item => testOf(item).Fixture)
             .Select(group => (group.Key, Items: group, Weight: group.Sum(item => testOf(item).Weight)))
             .OrderByDescending(group => group.Weight)

@@ -9,10 +9,13 @@ internal sealed class TestProgram(string root, string project, IReadOnlyDictiona
 {
     private const int LastLines = 20;
 
-    /// <summary>Linux shares the processor among sessions and containers first, so the program's own session must be nice too.</summary>
+    /// <summary>
+    /// A script that runs a program at low priority. It also lowers the priority of the session (autogroup), because Linux divides CPU time
+    /// among sessions and containers before it applies a process's nice value.
+    /// </summary>
     private const string InSpareTime = """{ echo 15 >/proc/self/autogroup; } 2>/dev/null; exec nice -n 15 "$@" """;
 
-    /// <summary>No test takes this long, so a program that says nothing for this time hangs.</summary>
+    /// <summary>A test program that prints nothing for this long is considered hung. No single test takes this long.</summary>
     private static readonly TimeSpan Silence = TimeSpan.FromHours(1);
 
     public string Project => project;
@@ -29,8 +32,9 @@ internal sealed class TestProgram(string root, string project, IReadOnlyDictiona
         return [.. JsonSerializer.Deserialize<List<TestCase>>(listing)!.DistinctBy(test => test.ID)];
     }
 
-    /// <param name="part">Names the files in <c>artifacts/tests</c>.</param>
-    /// <param name="ended">Is told each result at once. Each chosen test gets one, even if the program dies.</param>
+    /// <param name="part">The base name of the output files in <c>artifacts/tests</c>.</param>
+    /// <param name="ended">Called as soon as each result is available. Every selected test gets a result, even if the program
+    /// crashes.</param>
     public async Task RunAsync(string part, IReadOnlyList<TestCase> chosen, Action<TestResult> ended, CancellationToken cancellation)
     {
         var files = Path.Combine(Directory.CreateDirectory(Path.Combine(root, "artifacts", "tests")).FullName, part);
@@ -41,7 +45,7 @@ internal sealed class TestProgram(string root, string project, IReadOnlyDictiona
         var reader = new ResultReader(chosen);
         var log = new List<string>();
         var hasFailed = false;
-        // The law has no real deadline, so it takes the processor time that the other tests leave.
+        // The interruption property test has no real-time deadlines, so it runs at a lower CPU priority than the other tests.
         var exit = await ExecuteAsync(["@@", $"{files}.rsp"], Read, yields: chosen.All(test => test.IsOfTheLaw), cancellation);
 
         var missing = reader.Missing.ToList();
@@ -89,7 +93,10 @@ internal sealed class TestProgram(string root, string project, IReadOnlyDictiona
         return process.ExitCode;
     }
 
-    /// <summary>Containers would outlive a program that is killed, so one that plays trials first gets time to remove them.</summary>
+    /// <summary>
+    /// Kills the test program. A program that runs end-to-end tests first gets time to remove its containers, which would otherwise keep
+    /// running.
+    /// </summary>
     private void End(Process process)
     {
         if (variables.ContainsKey(TrialChoice.Variable) && !OperatingSystem.IsWindows())

@@ -4,7 +4,7 @@ using Quorum.Foundation;
 
 namespace Quorum.Workshop.Testing;
 
-/// <summary>What a run of tests says at its end.</summary>
+/// <summary>The summary that is printed at the end of a test run.</summary>
 internal sealed partial record TestReport(IReadOnlyList<TestResult> Results)
 {
     private const int SlowestShown = 10, NameColumns = 130;
@@ -28,7 +28,7 @@ internal sealed partial record TestReport(IReadOnlyList<TestResult> Results)
             throw new StageException($"{Durations.Count(skipped, "test")} did not run.", "the lines that begin with Skipped say why");
     }
 
-    /// <summary>Each reason once, with the classes that it concerns. The reason that cost the most tests comes first.</summary>
+    /// <summary>Lists each reason for skipping tests, with the affected test classes. The most frequent reason comes first.</summary>
     public IEnumerable<string> Skipped()
     {
         var reasons = Results.Where(test => test.End == TestEnd.Skipped).GroupBy(test => test.Reason)
@@ -43,7 +43,7 @@ internal sealed partial record TestReport(IReadOnlyList<TestResult> Results)
         }
     }
 
-    /// <summary>A law writes how many cases it has played, as <c>[COUNT] 12 points</c>. This adds them up.</summary>
+    /// <summary>Adds up the case counts that property tests print in lines such as <c>[COUNT] 12 points</c>.</summary>
     public IEnumerable<string> Played() =>
         from result in Results
         from line in Counted.Matches(result.Output)

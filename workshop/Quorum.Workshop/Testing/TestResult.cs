@@ -2,11 +2,11 @@ namespace Quorum.Workshop.Testing;
 
 internal enum TestEnd { Passed, Failed, Skipped }
 
-/// <param name="Name">With its class and arguments, and without the namespace.</param>
-/// <param name="Reason">Why it failed or was skipped.</param>
+/// <param name="Name">The test's name, with its class and arguments but without the namespace.</param>
+/// <param name="Reason">Why the test failed or was skipped.</param>
 internal sealed record TestResult(string Name, TestEnd End, string Reason = "")
 {
-    /// <summary>Null for a failure of the program itself.</summary>
+    /// <summary>The test case, or null if the test program itself failed.</summary>
     public TestCase? Case { get; init; }
 
     public double Seconds { get; init; }

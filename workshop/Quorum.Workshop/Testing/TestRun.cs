@@ -5,40 +5,43 @@ using Quorum.Testing;
 
 namespace Quorum.Workshop.Testing;
 
-/// <summary>Compiles the tests, and runs the chosen ones of each program. It says how long each part took, and what failed.</summary>
-/// <param name="label">Follows a project's name in the names of its parts, so that two targets keep their files apart.</param>
+/// <summary>Compiles the test projects and runs the selected tests. Reports the failures and the duration of each part.</summary>
+/// <param name="label">A suffix for the project name in output file names, so that two targets do not overwrite each other's files.</param>
 internal sealed class TestRun(string root, string label, Action<string> say)
 {
-    /// <summary>Its program runs one test at a time, so it is started once for each core.</summary>
+    /// <summary>The scenario test project. It runs one test at a time, so one process is started for each core.</summary>
     public const string Stories = "Story.Tests";
 
     private const int FailureLines = 60;
 
-    /// <summary>These begin first: one that begins last would run alone at the end.</summary>
+    /// <summary>The slowest test projects. They start first, so that none of them is left running alone at the end.</summary>
     private static readonly string[] Longest =
         [Stories, "Quorum.Tests", "Build.Tests", "Team.Tests", "Quorum.LocalCloud.Tests"];
 
     private readonly ConcurrentQueue<TestResult> _results = new();
 
-    /// <summary>Null for all.</summary>
+    /// <summary>The test project to run, or null for all projects.</summary>
     public string? Project { get; init; }
 
-    /// <summary>Tests also wait, so there is one program more than there are cores. With 1, no program is split.</summary>
+    /// <summary>
+    /// How many test programs run in parallel. The default is the core count plus one, because tests spend some time waiting. With a value
+    /// of 1, no project is split across cores.
+    /// </summary>
     public int AtOnce { get; init; } = Environment.ProcessorCount + 1;
 
-    /// <summary>The tests start the build so often that machine code for it pays.</summary>
+    /// <summary>Whether to precompile the build, which saves time if the tests start it often.</summary>
     public bool Precompiles { get; init; }
 
-    /// <summary>The run also has the cases of <see cref="FailedBefore"/>.</summary>
+    /// <summary>Whether the run also includes the previously failed cases from <see cref="FailedBefore"/>.</summary>
     public bool RepeatsFailures { get; init; }
 
     public Dictionary<string, string> Variables { get; } = new() { [SampleSeed.Variable] = $"{SampleSeed.Value}" };
 
-    /// <summary>Is told each result at once.</summary>
+    /// <summary>Called as soon as each test result is available.</summary>
     public Action<TestResult>? Ended { get; init; }
 
     /// <summary>Compiles the tests, and lists them.</summary>
-    /// <exception cref="StageException">They do not compile, or a test is not in exactly one tier.</exception>
+    /// <exception cref="StageException">The tests do not compile, or a test is not in exactly one tier.</exception>
     public async Task<List<(TestProgram Program, TestCase Test)>> ListAsync(CancellationToken cancellation)
     {
         var programs = Programs();
@@ -47,12 +50,14 @@ internal sealed class TestRun(string root, string label, Action<string> say)
 
         var problems = lists.SelectMany(list => list).Where(test => test.TierProblem is not null)
             .Select(test => $"{test.DisplayName}: {test.TierProblem}").ToList();
-        if (problems.Count > 0) throw new StageException(string.Join('\n', problems), "give each one tier: ./build.sh Docs testing");
+        if (problems.Count > 0) throw new StageException(string.Join('\n', problems), "put each test in one tier: ./build.sh Docs testing");
 
         return [.. programs.Zip(lists).SelectMany(each => each.Second.Select(test => (each.First, test)))];
     }
 
-    /// <summary>Returns the cases that have failed before. One with the seed of this run needs no process of its own.</summary>
+    /// <summary>
+    /// Returns the cases that have failed before. A case needs a separate process only if its seed differs from this run's seed.
+    /// </summary>
     public IEnumerable<(TestProgram Program, TestCase Test)> FailuresAmong(List<(TestProgram Program, TestCase Test)> all) =>
         from test in FailedBefore.Among(all.Select(each => each.Test), File.ReadLines(Path.Combine(root, FailedBefore.FileName)))
         join listed in all on test.ID equals listed.Test.ID
@@ -73,7 +78,7 @@ internal sealed class TestRun(string root, string label, Action<string> say)
 
     private List<TestProgram> Programs()
     {
-        // BadDay.Tests is the released name of the stories.
+        // The scenario test project was released as BadDay.Tests, so that name must keep working.
         var wanted = Project?.Replace("BadDay.Tests", Stories, StringComparison.OrdinalIgnoreCase);
         var all = Directory.GetDirectories(Path.Combine(root, "tests"), "*.Tests")
             .SelectMany(folder => Directory.GetFiles(folder, "*.csproj"))
@@ -88,12 +93,12 @@ internal sealed class TestRun(string root, string label, Action<string> say)
 
     private async Task CompileAsync(string project)
     {
-        // .ci/run sets this after Test, so that its later parts can run side by side.
+        // .ci/run sets QUORUM_COMPILED after the Test target, so that its later steps can run in parallel without compiling.
         if (Environment.GetEnvironmentVariable("QUORUM_COMPILED") == "1") return;
 
         say($"compiling {project}");
 
-        // With another choice than build.sh has made, the build's own projects would be compiled again.
+        // Use the same analyzer setting as build.sh. A different setting would recompile the build's own projects.
         var analyzers = File.Exists(Path.Combine(root, ".nuke", "temp", "analyzers")) ? "-p:RunAnalyzers=true" : "-p:RunAnalyzers=false";
         var (exit, output) = await DotNet.RunAsync(root, "build", project, analyzers, "-nologo", "-v", "q", "-clp:NoSummary;ErrorsOnly");
         if (exit != 0) throw new StageException($"The tests do not compile:{Environment.NewLine}{output}", "fix the compiler errors above");

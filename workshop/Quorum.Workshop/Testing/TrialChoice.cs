@@ -4,7 +4,7 @@ using Quorum.Foundation;
 
 namespace Quorum.Workshop.Testing;
 
-/// <summary>What <c>--trials</c> chooses.</summary>
+/// <summary>The end-to-end tests that <c>--trials</c> selects.</summary>
 internal sealed partial class TrialChoice(string? given, bool isSimulated)
 {
     public const string Variable = "QUORUM_NAMED_TRIALS";
@@ -19,7 +19,9 @@ internal sealed partial class TrialChoice(string? given, bool isSimulated)
         "first-deployment-8.16", "upgrade-8.16-8.17", "refuse-downgrade", "first-day-9.5",
     ];
 
-    /// <summary>Trials whose names begin so need root or the test images. GitHub's own runners give a job neither.</summary>
+    /// <summary>
+    /// Name prefixes of the end-to-end tests that need root access or the test images. Jobs on GitHub-hosted runners have neither.
+    /// </summary>
     private static readonly string[] NeedOwnRunner =
     [
         "drill-disk", "drill-cut", "ecs-alone", "day-flood-stage", "laptop", "recorded-",
@@ -34,33 +36,35 @@ internal sealed partial class TrialChoice(string? given, bool isSimulated)
     public bool AsksFor(TestCase test) =>
         _names is [] || _names.Contains(test.Trial) || _names.Contains(test.Tier.ToLowerInvariant());
 
-    /// <returns>Null when a trial that is asked for is played. One that is named always is.</returns>
+    /// <returns>The reason why a selected test is skipped, or null if it runs. A test that is selected by name always runs.</returns>
     public string? WhyLeftOut(TestCase test)
     {
         if (_names.Contains(test.Trial)) return null;
 
-        // Only a story, which has a promise, can be played on simulated nodes.
+        // Only scenarios can run on simulated nodes. They are identified by their Promise trait.
         if (isSimulated && test.Values("Promise") is []) return "it needs real nodes";
 
         var isBeyondTheRunner = IsHosted && NeedOwnRunner.Any(start => test.Trial!.StartsWith(start, StringComparison.Ordinal));
         return isBeyondTheRunner ? "it needs root or the test images" : null;
     }
 
-    /// <exception cref="StageException">One of these would not be played on real nodes.</exception>
+    /// <exception cref="StageException">A selected test would not run on real nodes.</exception>
     public void RequireNoneLeftOut(IReadOnlyList<TestCase> asked)
     {
         if (isSimulated)
-            throw new StageException("No trial was played, because the nodes would be simulated.", "leave --local-runtime out");
+            throw new StageException("No end-to-end test ran, because the nodes would be simulated.", "leave --local-runtime out");
 
         var names = asked.Where(test => WhyLeftOut(test) is not null).Select(test => test.Trial!).ToList();
         if (names.Count == 0) return;
 
         throw new StageException(
-            $"No trial was played, because GitHub's own runners have neither root nor the test images for {Foundation.Words.List(names)}.",
-            "name a runner of your own in the repository variable TRIALS_RUNNER: ./build.sh Docs testing");
+            $"No end-to-end test ran, because GitHub-hosted runners lack root and the test images for {Foundation.Words.List(names)}.",
+            "specify a self-hosted runner in the repository variable TRIALS_RUNNER: ./build.sh Docs testing");
     }
 
-    /// <summary>The stories make a row for each seed that is named, and choose their nodes.</summary>
+    /// <summary>
+    /// Sets the environment variables that tell the scenario tests which seeds to run, and whether to use simulated nodes or containers.
+    /// </summary>
     public void PassOn(Dictionary<string, string> variables)
     {
         var readable = _names.Where(name => !name.StartsWith(SeedPrefix, StringComparison.Ordinal) || SeedsOf(name).Any());
@@ -68,7 +72,7 @@ internal sealed partial class TrialChoice(string? given, bool isSimulated)
         variables["QUORUM_TRIAL_RUNTIME"] = isSimulated ? "simulated" : "containers";
     }
 
-    /// <exception cref="InputException">A name is not that of a trial.</exception>
+    /// <exception cref="InputException">A name does not match any end-to-end test.</exception>
     public void RequireKnown(string[] trials)
     {
         string[] known = [.. Words, .. trials.Order(StringComparer.Ordinal)];
@@ -80,7 +84,9 @@ internal sealed partial class TrialChoice(string? given, bool isSimulated)
     private static IEnumerable<string> Expand(string name) =>
         name == "short" ? Short : SeedsOf(name).Select(seed => $"{SeedPrefix}{seed}").DefaultIfEmpty(name);
 
-    /// <summary>The seeds that <c>restore-seed-7</c> or <c>restore-seed-7-20</c> means; none for any other name.</summary>
+    /// <summary>
+    /// Returns the seeds in a name such as <c>restore-seed-7</c> or <c>restore-seed-7-20</c>, or no seeds for any other name.
+    /// </summary>
     private static IEnumerable<int> SeedsOf(string name)
     {
         var numbers = Seeds.Match(name).Groups["number"].Captures

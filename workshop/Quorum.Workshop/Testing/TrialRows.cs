@@ -5,7 +5,9 @@ using Quorum.Smoke;
 
 namespace Quorum.Workshop.Testing;
 
-/// <summary>Writes <c>containers.json</c> and <c>containers.md</c> after each trial, so that a run which is ended leaves them.</summary>
+/// <summary>
+/// Writes <c>containers.json</c> and <c>containers.md</c> after each end-to-end test, so that an interrupted run still has a report.
+/// </summary>
 internal sealed class TrialRows(ArtifactStore artifacts, Action<string> say)
 {
     private const string Held = "Held", Broken = "Broken", NotRun = "NotRun";
@@ -30,7 +32,7 @@ internal sealed class TrialRows(ArtifactStore artifacts, Action<string> say)
         }
 
         _chosen = asked.Count(test => choice.WhyLeftOut(test) is null);
-        say($"playing {Durations.Count(_chosen, "trial")}");
+        say($"running {Durations.Count(_chosen, "end-to-end test")}");
         Write();
     }
 
@@ -46,7 +48,7 @@ internal sealed class TrialRows(ArtifactStore artifacts, Action<string> say)
         };
         var row = _rows[name] with { Verdict = verdict, Seconds = result.Seconds, Saw = result.Reason.Split("   at ")[0].Trim() };
 
-        // A story that held has written what it saw.
+        // A scenario that passes writes its observations to the test output as JSON.
         if (result.Output.StartsWith('{') && JsonSerializer.Deserialize<Row>(result.Output, Json) is { } sight)
             row = sight with { Name = name, Promise = row.Promise, Verdict = verdict };
 

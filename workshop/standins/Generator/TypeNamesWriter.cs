@@ -5,10 +5,10 @@ using static Quorum.StandIns.Text;
 namespace Quorum.StandIns;
 
 /// <summary>
-/// Declares the real package's other public types, so that a name that is ambiguous with the package is ambiguous with its stand-in too.
-/// They are empty static classes: cheap to compile, and impossible to use by mistake.
+/// Declares the real package's public types that the stand-in does not implement, so that both cause the same name conflicts at compile
+/// time. The types are empty static classes, which compile quickly and cannot be used by mistake.
 /// </summary>
-/// <param name="list">A line for each namespace: <c>Namespace: Name Generic`1 …</c></param>
+/// <param name="list">The real package's type names, with one line for each namespace: <c>Namespace: Name Generic`1 …</c></param>
 internal sealed class TypeNamesWriter(string list)
 {
     private static readonly Regex Declaration = new(@"namespace (?<space>[\w.]+)|public (\w+ )*(class|interface|struct) (?<name>\w+)");
@@ -22,7 +22,7 @@ internal sealed class TypeNamesWriter(string list)
     ];
 
     /// <param name="written">The stand-in without its generated code.</param>
-    /// <param name="generated">The code that was generated from its schema.</param>
+    /// <param name="generated">The code that was generated from the stand-in's schema.</param>
     public string Write(IAssemblySymbol written, IEnumerable<string> generated)
     {
         var declared = PublicTypes(written.GlobalNamespace).Concat(generated.SelectMany(PublicTypes)).ToList();

@@ -25,7 +25,10 @@ namespace Pulumi.Automation
         ImportReplacement,
     }
 
-    /// <summary><c>create-replacement</c> → <see cref="OperationType.CreateReplacement"/>; Unknown for a word it does not know.</summary>
+    /// <summary>
+    /// Parses Pulumi's operation names, such as <c>create-replacement</c> for <see cref="OperationType.CreateReplacement"/>. An
+    /// unrecognized name becomes <c>Unknown</c>.
+    /// </summary>
     internal sealed class OperationConverter : JsonConverter<OperationType>
     {
         private static readonly Dictionary<string, OperationType> Words = Enum.GetValues<OperationType>().ToDictionary(WordOf);
@@ -46,7 +49,9 @@ namespace Pulumi.Automation
 
 namespace Pulumi.Automation.Events
 {
-    /// <summary>One event of the engine. At most one member is set, none for a kind that nobody listens to.</summary>
+    /// <summary>
+    /// An event of the Pulumi engine. At most one member is set. All members are null for event types that Quorum does not use.
+    /// </summary>
     public sealed record EngineEvent(DiagnosticEvent? DiagnosticEvent, ResourcePreEvent? ResourcePreEvent, SummaryEvent? SummaryEvent)
     {
         private static readonly JsonSerializerOptions CaseSensitive = new() { PropertyNamingPolicy = JsonNamingPolicy.CamelCase };
