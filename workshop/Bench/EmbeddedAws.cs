@@ -49,9 +49,9 @@ internal static class EmbeddedAws
         }
         await using var ours = await StartAsync("calls");
         var key = new LocalAccessKey(folder["calls/credentials"]);
-        Add("start to first answer", "s", starts, moto is null ? [] : [moto.StartSeconds]);
+        Add("time to first response", "s", starts, moto is null ? [] : [moto.StartSeconds]);
         await Task.Delay(Length);
-        if (OperatingSystem.IsLinux()) Add("memory of its own, idle", "MB", [ours.OwnMegabytes], moto is null ? [] : [moto.OwnMegabytes]);
+        if (OperatingSystem.IsLinux()) Add("private memory, idle", "MB", [ours.OwnMegabytes], moto is null ? [] : [moto.OwnMegabytes]);
 
         foreach (var server in new[] { ours, moto }.OfType<Server>())
         {

@@ -32,13 +32,13 @@ internal static class LargeCluster
             throw new StageException($"Only {seen.Cluster.Shards.Length} shards were read. {seen.Cluster.Unread}", "");
         var whole = await meter.KilobytesAsync(() => http.GetByteArrayAsync(new Uri(client.Nodes[0], "/_cluster/state")));
         var reader = new ElasticsearchAdapter(cluster.NodesAsync, _ => client, context.Clock);
-        foreach (var what in (string[])["one look, new state", "one look, same state"])
+        foreach (var what in (string[])["one poll, changed cluster state", "one poll, unchanged cluster state"])
         {
             var read = await meter.KilobytesAsync(async () =>
             {
                 if ((await reader.ReadAsync(cluster.PresentGoal, seen.Ecs, default)).Unread is { } why) throw new StageException(why, "");
             });
-            bench.Add(new(Point, what, "kB", [read], "the whole state", [whole]));
+            bench.Add(new(Point, what, "kB", [read], "the complete cluster state", [whole]));
         }
 
         var goal = new Goal(

@@ -59,7 +59,7 @@ internal sealed record Measurements(string Root, int Runs)
 
     private static string Today => $"{DateTime.UtcNow:yyyy-MM-dd}";
 
-    private static string Caption() => $"One run on {Today}: {Machine()}. Where three numbers stand: least / **median** / most.";
+    private static string Caption() => $"One run on {Today}: {Machine()}. Three numbers in a cell are minimum / **median** / maximum.";
 
     private static string Machine()
     {

@@ -6,7 +6,7 @@ namespace Quorum.Bench;
 /// <summary>Measures how long writes must pause for <c>MoveIn</c>, compared with a plain snapshot and restore.</summary>
 internal static class Moves
 {
-    private const string Point = "The writers' pause, from 7.17 into 3 real nodes", Peer = "snapshot and restore";
+    private const string Point = "Write pause when moving from 7.17 to 3 real nodes", Peer = "snapshot and restore";
     private const string OldVersion = "7.17.29";
     private const double AimedShare = 0.2;
 

@@ -17,7 +17,7 @@ internal sealed class Pushes(Measurements bench, string host)
     private const int Layers = 5, LayerMegabytes = 100;
 
     private static readonly string Local = $"quorum-bench/push-{Environment.ProcessId}";
-    private static readonly (string Tag, string What)[] Images = [("first", "first push"), ("next", "one small layer more")];
+    private static readonly (string Tag, string What)[] Images = [("first", "first push"), ("next", "with one new layer")];
 
     private readonly Shell _shell = bench.Shell.With("DOCKER_HOST", host);
     private readonly List<string> _names = [.. Images.Select(image => $"{Local}:{image.Tag}")];

@@ -5,7 +5,7 @@ namespace Quorum.Bench;
 /// </summary>
 internal static class Rolls
 {
-    private const string Point = "6 real nodes with security", Loop = "the loop", Faster = "as fast as the careless loop, the worst run";
+    private const string Point = "6 real nodes with security", Loop = "the loop", Faster = "speed relative to the loop, worst run";
     private const double Aim = 1.1;
 
     public static async Task RunAsync(Measurements bench)
@@ -32,7 +32,7 @@ internal static class Rolls
         }
         Add("a roll", run => run.Seconds);
         bench.Add(new(Point, Faster, "×", [ours.Zip(loop, (a, b) => b.Seconds / a.Seconds).Min()]) { Aim = Aim, MoreIsBetter = true });
-        bench.Add(new(Point, "red, all runs", "s", [Red(ours)], Loop, [Red(loop)]) { Aim = 0 });
+        bench.Add(new(Point, "total time with red health", "s", [Red(ours)], Loop, [Red(loop)]) { Aim = 0 });
         string[] parts = ["mean: drain", "mean: stop", "mean: start", "mean: join", "mean: recovery", "mean: the rest"];
         foreach (var (index, part) in parts.Index()) bench.Add(new(Point, part, "s", [Mean(ours, index)], Loop, [Mean(loop, index)]));
 

@@ -7,7 +7,7 @@ internal sealed record Row(
 {
     private const double Nothing = 0.005;
 
-    public const string Header = "| what | ours | aim | peer | times better |\n|---|---:|---:|---:|---:|";
+    public const string Header = "| measurement | Quorum | aim | peer | times better |\n|---|---:|---:|---:|---:|";
 
     /// <summary>The benchmark's name for <c>--bench-points</c>.</summary>
     public string Name { get; init; } = "";

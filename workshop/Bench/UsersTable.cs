@@ -6,7 +6,7 @@ namespace Quorum.Bench;
 /// </summary>
 internal static class UsersTable
 {
-    private const string Header = "| what | Quorum | peer |\n|---|---:|---:|";
+    private const string Header = "| measurement | Quorum | peer |\n|---|---:|---:|";
     private const int What = 0, Ours = 1, Peer = 3;
 
     private static readonly string[] Shown = ["first-cluster", "deploy", "roll", "busy-cluster", "move", "access", "push", "warm-start"];
@@ -14,7 +14,7 @@ internal static class UsersTable
     /// <summary>
     /// Prefixes of the rows that the manual omits, because they only give details of another row or require a clone of Quorum.
     /// </summary>
-    private static readonly string[] Details = ["mean: ", "as fast as", "commands, ", "writes beside", "`New`"];
+    private static readonly string[] Details = ["mean: ", "speed relative", "commands, ", "writes relative", "`New`"];
 
     /// <returns>The page with its table replaced.</returns>
     public static string Into(string page, PublishedTable whole)

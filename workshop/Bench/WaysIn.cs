@@ -22,7 +22,7 @@ internal static partial class WaysIn
             new("direct", "direct", "none", 0, null),
             new("`ssm` with a tunnel", "ssm", plugin, 0, new(Unchanged: 0, Roll: 0, Time: 1.2, Writes: 0.9, Drill: 0)),
             new("`ssm` by RunCommand", "ssm", "none", 0, new(Unchanged: 20, Roll: 150, Time: 2, Writes: 0.5, Drill: 20)),
-            new("`ssm` by RunCommand, 1.5 s for each", "ssm", "none", 1500, new(Unchanged: 20, Roll: 150, Time: 2, Writes: 0.5, Drill: 20)),
+            new("`ssm` by RunCommand, 1.5 s per call", "ssm", "none", 1500, new(Unchanged: 20, Roll: 150, Time: 2, Writes: 0.5, Drill: 20)),
         ];
         await using var sandbox = new Sandbox(bench.Root, "simulated");
         await sandbox.BuildAsync("Deploy");
@@ -43,11 +43,16 @@ internal static partial class WaysIn
             if (way.Aims is null)
             {
                 direct = (seconds, writes);
-                bench.Add(new(point, $"a roll ({writes:N0} writes in its proof)", "s", [seconds]));
+                bench.Add(new(point, $"a roll ({writes:N0} verified writes)", "s", [seconds]));
                 continue;
             }
-            bench.Add(new(point, $"time beside direct ({seconds:0.0} s)", "×", [seconds / direct.Seconds]) { Aim = way.Aims.Time });
-            bench.Add(new(point, "writes beside direct", "×", [writes / direct.Writes]) { Aim = way.Aims.Writes, MoreIsBetter = true });
+            bench.Add(new(
+                point, $"roll time relative to direct ({seconds:0.0} s)", "×", [seconds / direct.Seconds]) { Aim = way.Aims.Time });
+            bench.Add(new(point, "writes relative to direct", "×", [writes / direct.Writes])
+            {
+                Aim = way.Aims.Writes,
+                MoreIsBetter = true,
+            });
             bench.Add(new(point, "commands, roll", "", [roll.Commands]) { Aim = way.Aims.Roll });
             // The number of SSM commands for an unchanged Deploy or a RestoreDrill does not depend on the latency.
             if (way.DelayMilliseconds > 0) continue;
