@@ -285,7 +285,7 @@ function Select-Packages {
         $text = $restore.Output -join "`n"
         if ($text -notmatch 'NU110[12]' -or $text -match 'NU1301') {
             Show-Errors $restore.Output
-            Fail $unusable @('The packages could not be restored. Is the package feed reachable? QUORUM_PACKAGES=standins does without the packages that it may lack.')
+            Fail $unusable @('The packages could not be restored. Is the package feed reachable? QUORUM_PACKAGES=standins uses the included stand-ins for packages that the feed may lack.')
         }
         $missing = @([regex]::Matches($text, 'NU110[12]: Unable to find package ([A-Za-z0-9._-]*[A-Za-z0-9])[. ]') | ForEach-Object { $_.Groups[1].Value } | Sort-Object -Unique)
         foreach ($id in $missing) {

@@ -155,7 +155,7 @@ choose_packages() {
     # A feed that does not answer (NU1301) is no reason to use stand-ins.
     if ! grep -q 'NU110[12]' "$log" || grep -q 'NU1301' "$log"; then
       show_errors "$log"
-      fail "$unusable" "The packages could not be restored. Is the package feed reachable? QUORUM_PACKAGES=standins does without the packages that it may lack."
+      fail "$unusable" "The packages could not be restored. Is the package feed reachable? QUORUM_PACKAGES=standins uses the included stand-ins for packages that the feed may lack."
     fi
     while read -r id; do
       [ -d "$root/workshop/standins/$id" ] || { show_errors "$log"; fail "$unusable" "The package feed lacks $id, which has no stand-in: add a feed that has it."; }

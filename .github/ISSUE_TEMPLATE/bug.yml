@@ -1,5 +1,5 @@
 name: Something does not work
-description: A run failed, or did something else than it said
+description: A run failed, or did something other than what it reported
 body:
   - type: textarea
     id: what
@@ -11,7 +11,7 @@ body:
     id: run
     attributes:
       label: The command and what it printed
-      description: From the command to the last line. Passwords are hidden already; look for names of yours.
+      description: Paste the command and all of its output. Passwords are already hidden; remove any names that you want to keep private.
       render: text
     validations:
       required: true

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Fails unless artifacts/packages has packages, all with the plain version of the tag GITHUB_REF_NAME.
-# So a version that says standins or local is never published.
+# This prevents the publication of a version with the suffix standins or local.
 set -euo pipefail
 
 refuse() {
@@ -9,9 +9,9 @@ refuse() {
 }
 
 version=${GITHUB_REF_NAME#v}
-[[ $version =~ ^[0-9]+\.[0-9]+\.[0-9]+$ ]] || refuse "The tag $GITHUB_REF_NAME names no release. Push one such as v1.2.0."
+[[ $version =~ ^[0-9]+\.[0-9]+\.[0-9]+$ ]] || refuse "The tag $GITHUB_REF_NAME is not a release version. Push a tag such as v1.2.0."
 remedy="Pack with: QUORUM_PACKAGES=real ./build.sh Pack --pack-version $version"
 for package in artifacts/packages/*.nupkg; do
   [ -f "$package" ] || refuse "artifacts/packages has no packages. $remedy"
-  [[ ${package##*/} =~ ^Quorum(\.[A-Za-z]+)+\."$version"\.nupkg$ ]] || refuse "$package is no package of Quorum $version. $remedy"
+  [[ ${package##*/} =~ ^Quorum(\.[A-Za-z]+)+\."$version"\.nupkg$ ]] || refuse "$package is not a package of Quorum $version. $remedy"
 done

@@ -23,13 +23,13 @@ commit=$(input commit)
 start=(workflow run "$workflow" --ref "$GITHUB_REF_NAME" -f "commit=${commit:-$GITHUB_SHA}" -f "only=$only")
 [ "$(input refresh-instances)" != true ] || start+=(-f refresh-instances=true)
 
-# Only a person's choice of a commit may undo newer settings. GitHub would refuse this input if the caller did not have it.
+# Only a person's choice of a commit may undo newer settings. GitHub rejects this input unless the caller declares it.
 chosen=$(jq --raw-output '(. // {})["chosen-by-person"]' <<<"${INPUTS:-null}")
 if [[ -n $commit && $chosen != null && ($chosen = true || ${GITHUB_ACTOR:-} != *'[bot]') ]]; then
   start+=(-f chosen-by-person=true)
 fi
 
-# A run that was started again has not got its options, so the next one does not get them either.
+# A re-run ignores the options of the original run, so it does not pass them to the next run either.
 if [ "${GITHUB_RUN_ATTEMPT:-1}" = 1 ]; then
   for name in options-for confirm allow allow-versions skip-rules clients-restarted; do
     value=$(input "$name")
@@ -37,16 +37,16 @@ if [ "${GITHUB_RUN_ATTEMPT:-1}" = 1 ]; then
   done
 fi
 
-# The gate lets every workflow_dispatch through, and this token can start a workflow in no other way.
-[ "${by_hand,,}" != true ] || refuse "$title" "PRODUCTION_BY_HAND is set, so a person must go on: gh ${start[*]}"
+# This token can start a workflow only by workflow_dispatch, which would bypass the PRODUCTION_BY_HAND gate.
+[ "${by_hand,,}" != true ] || refuse "$title" "PRODUCTION_BY_HAND is set, so a person must resume the deployment: gh ${start[*]}"
 
-# A new run would take the place of a newer one that waits, or deploy this commit over a newer one.
+# A new run would replace a newer run that is queued, or deploy this commit over a newer commit.
 runs=$(gh run list --workflow "$workflow" --branch "$GITHUB_REF_NAME" --limit 1 --json databaseId) ||
-  refuse "$title" "The runs of $workflow could not be read. To go on: gh ${start[*]}"
+  refuse "$title" "The runs of $workflow could not be read. To resume the deployment: gh ${start[*]}"
 newest=$(jq '.[0].databaseId // 0' <<<"${runs:-[]}")
 if [ "${newest:-0}" -gt "$GITHUB_RUN_ID" ]; then
-  refuse "$title" "The newer run $newest finishes it if it reaches $ENVIRONMENT. If it does not: gh ${start[*]}"
+  refuse "$title" "The newer run $newest will finish the deployment if that run reaches $ENVIRONMENT. Otherwise, run: gh ${start[*]}"
 fi
 
-gh "${start[@]}" || refuse "$title" "$workflow could not be started. To go on: gh ${start[*]}"
-echo "::notice title=$title::It has run out of time with every node up. A new run of $workflow goes on, behind the usual reviewers."
+gh "${start[@]}" || refuse "$title" "$workflow could not be started. To resume the deployment: gh ${start[*]}"
+echo "::notice title=$title::The job ran out of time and stopped with every node up. A new run of $workflow resumes the deployment, after the usual approvals."

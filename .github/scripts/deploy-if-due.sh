@@ -18,13 +18,13 @@ due=$(profiles_with true)
 caller=$(basename "${CALLER%%@*}")
 workflow=${DEPLOY_WORKFLOW:-${caller%refresh.yml}deploy.yml}
 title="A deployment is due in $due"
-what="It renews what ends soon, as the summary of the job 'look' says."
+what="The deployment renews certificates or keys that expire soon; see the summary of the job 'look'."
 
-# The gate lets every workflow_dispatch through, and this token can start a workflow in no other way.
+# This token can start a workflow only by workflow_dispatch, which would bypass the PRODUCTION_BY_HAND gate.
 if [ "${PRODUCTION_BY_HAND,,}" = true ]; then
-  refuse "$title" "$what PRODUCTION_BY_HAND is set, so a person must start it: gh workflow run $workflow"
+  refuse "$title" "$what PRODUCTION_BY_HAND is set, so a person must start the deployment: gh workflow run $workflow"
 fi
 
 gh workflow run "$workflow" --ref "$BRANCH" ||
-  refuse "$title" "$what $workflow could not be started. If yours has another name, give it as 'deploy-workflow:' in $caller."
+  refuse "$title" "$what $workflow could not be started. If your deployment workflow has another file name, set it as 'deploy-workflow:' in $caller."
 echo "::notice title=$title::$what $workflow was started, and production waits for its reviewers as usual."

@@ -11,7 +11,7 @@ say() { # title, text
 }
 
 if [ -z "${ACTIONS_ID_TOKEN_REQUEST_URL:-}" ]; then
-  say 'No OIDC token' "The job may not ask for one: give it 'permissions: id-token: write'. A workflow called from another repository gets it from its caller."
+  say 'No OIDC token' "The job is not allowed to request an OIDC token: give the job 'permissions: id-token: write'. A workflow called from another repository inherits this permission from its caller."
 fi
 if [[ ! ${ROLE_ARN:-} =~ ^arn:aws[a-z-]*:iam::[0-9]{12}:role/.+ ]]; then
   say 'No role' "The role is '${ROLE_ARN:-}': set the variable of this environment to the stack's output, arn:aws:iam::<account>:role/<name> (./build.sh Docs getting-to-aws)."
@@ -26,8 +26,8 @@ answer=$(printf %s "$token" | curl --silent --show-error "${sts%/}/" --data-urle
   --data "Action=AssumeRoleWithWebIdentity&Version=2011-06-15&RoleSessionName=explain-trust&DurationSeconds=$seconds")
 message=$(sed -n 's:.*<Message>\(.*\)</Message>.*:\1:p' <<<"$answer")
 case $message in
-  '') say "AWS gives $ROLE_ARN now" "It did not a moment ago. Run the job again; a role or provider that was just made takes a while to be known everywhere." ;;
-  *MaxSessionDuration*) say "AWS refuses $ROLE_ARN" "AWS says: $message The job asks for $seconds seconds. Run ./build.sh ProvisionInfra once with a person's rights: it sets the role's limit." ;;
+  '') say "$ROLE_ARN can be assumed now" "The first attempt to assume the role failed. Run the job again; a new role or OIDC provider takes a while to propagate." ;;
+  *MaxSessionDuration*) say "AWS refuses $ROLE_ARN" "AWS says: $message The job asks for $seconds seconds. Run ./build.sh ProvisionInfra once with your own AWS credentials to set the role's maximum session duration." ;;
   'Not authorized'*) ;;
   *) say "AWS refuses $ROLE_ARN" "AWS says: $message. The account needs an OIDC provider for https://token.actions.githubusercontent.com with the audience sts.amazonaws.com (./build.sh Docs getting-to-aws)." ;;
 esac
@@ -44,4 +44,4 @@ case $subject in
   *@*) form='the immutable form' ;;
   *) form='the old form, by names only' ;;
 esac
-say "AWS refuses $ROLE_ARN" "AWS says: $message. So the role's trust does not name this job. Its subject is '$subject' ($form). The trust must name it under token.actions.githubusercontent.com:sub, letter by letter: 'repo:$ids:$rest' (immutable; repositories made, renamed or moved since July 2026) or 'repo:$name:$rest' (old). These, and the id of the repository that the trust also asks for, come from one option: gitHubRepository=$ids in InfraOptions, applied once with a person's rights."
+say "AWS refuses $ROLE_ARN" "AWS says: $message. The role's trust policy does not allow this job. The job's subject is '$subject' ($form). The trust policy must list the exact subject under token.actions.githubusercontent.com:sub: 'repo:$ids:$rest' (immutable; repositories created, renamed or moved since July 2026) or 'repo:$name:$rest' (old). To add both subjects and the repository id to the trust policy, set gitHubRepository=$ids in InfraOptions and apply it once with your own AWS credentials."

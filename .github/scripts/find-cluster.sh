@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Fails unless FOLDER has the caller's cluster. One exception, with the output found=none: the caller names no folder and no COMMIT, and has no cluster.
+# Fails unless FOLDER has the caller's cluster.
+# If the caller specifies neither a folder nor a COMMIT and has no cluster at all, the script sets the output found=none instead.
 set -euo pipefail
 : "${FOLDER:?}"
 
@@ -21,7 +22,7 @@ if [ -n "$others" ]; then
 elif [ "$FOLDER" != . ]; then
   remedy="In the calling workflow, correct 'folder:'. A cluster's folder has .nuke/parameters.json and images/elasticsearch."
 elif [ -n "${COMMIT:-}" ]; then
-  remedy="Name a commit that has the cluster."
+  remedy="Specify a commit that contains the cluster."
 else
   echo found=none >>"$GITHUB_OUTPUT"
   exit

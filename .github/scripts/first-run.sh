@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The README's first steps, as people type them on this system: a first Deploy, a changed one, and the end.
+# Runs the README's first steps as users type them on this operating system: Deploy, Deploy after a change, and LocalDown.
 set -euo pipefail
 
 said=$(mktemp)
@@ -24,4 +24,4 @@ build Deploy
 expect '6 slots rolled'
 
 build LocalDown --forget
-expect 'ended; its state and data are deleted'
+expect 'its state and data are deleted'

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Installs what the tests need and GitHub's Ubuntu runner lacks. A test that misses its tool is skipped.
+# Installs what the tests need and GitHub's Ubuntu runner lacks. A test whose tool is missing is skipped.
 set -euo pipefail
 
 sudo apt-get update -qq
@@ -8,7 +8,7 @@ sudo apt-get install -y -qq --no-install-recommends docker-registry fish zsh \
 .ci/unpack-tools "$RUNNER_TEMP/tools" prometheus prometheus-elasticsearch-exporter
 echo "$RUNNER_TEMP/tools" >>"$GITHUB_PATH"
 
-# botocore has AWS's API models, which judge our requests. Elastic's client writes while its key is rotated.
+# botocore has AWS's API models, which validate Quorum's requests. Elastic's client writes while its key is rotated.
 # Ubuntu lets pip install only into a virtual environment.
 python=$RUNNER_TEMP/python
 python3 -m venv "$python"

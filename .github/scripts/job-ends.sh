@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Tells the build when this job is cut off, so that it stops before that with every node up.
+# Tells the build when this job times out, so that the build can stop earlier with every node up.
 # The argument is the job's timeout-minutes.
 set -euo pipefail
 

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Downloads the packages of the release before the tag GITHUB_REF_NAME into artifacts/last: Pack compares the API with theirs.
-# The first release of a major version is compared with none. GH_TOKEN with contents: read.
+# The first release of a major version skips the comparison. GH_TOKEN with contents: read.
 set -euo pipefail
 
 version=${GITHUB_REF_NAME#v}

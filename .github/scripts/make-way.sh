@@ -11,7 +11,7 @@ older=$(jq --raw-output --argjson own "$GITHUB_RUN_ID" '.[] | select(.databaseId
 while read -r run event; do
   [ -n "$run" ] || continue
 
-  # A run that was started by hand may be the way back, with options that a push does not have.
+  # A run that was started by hand may be a rollback, with options that a push does not have.
   if [ "$event" != push ] && [ "${GITHUB_EVENT_NAME:-}" = push ]; then
     echo "::warning title=Production waits::The run $run was started by hand, and waits for its reviewers. Approve or reject it first."
   elif gh run cancel "$run"; then

@@ -58,7 +58,7 @@ follow_check() { # job, what it is
       found="The $2${cluster:+ ($cluster)} ended with: $(ending "$1")."
       if [ -n "$failure" ]; then found=$found$'\n\n'$(as_code "$failure"); else found="$found The run's summary or log says why."; fi
       if [ -z "$(number_of "$title")" ] && [ -n "$(number_of "$both")" ]; then title=$both; fi
-      report "$title" "$cluster" "$found" "\`./build.sh Docs runbooks\` has a page for each kind of bad day.
+      report "$title" "$cluster" "$found" "\`./build.sh Docs runbooks\` has a runbook for each kind of incident.
 This issue is closed by the first nightly in which this check passes."
       ;;
   esac
@@ -83,8 +83,8 @@ follow_schedules() {
     close_issue "$title" 'The schedules stay on'
   else
     report "$title" '' "The last commit is $idle_days days old. In a public repository, GitHub turns schedules off after 60 idle days." \
-      "Nothing would then renew the certificates, or warn of their end. Merge any change, or make the repository private.
-If the runs have stopped already, enable \`nightly\` and \`refresh\` again on the page Actions."
+      "Nothing would then renew the certificates, or warn before they expire. Merge any change, or make the repository private.
+If the runs have stopped already, enable \`nightly\` and \`refresh\` again on the repository's Actions page."
   fi
 }
 
@@ -92,16 +92,16 @@ follow_check smoke 'smoke test of prod'
 follow_check restore 'restore drill of staging'
 if [ "$(verdict_of smoke) $(verdict_of restore)" = 'passed passed' ]; then close_issue "$both" 'The nightly checks pass again'; fi
 
-follow_output room enough 'The disks of prod last less than 14 days' 'The disks last long enough again' \
-  "At the low watermark, nodes take no new copies. Make the change in \`.nuke/parameters.prod.json\` and deploy it, or delete old data.
-This issue is closed by the first nightly that finds enough room."
+follow_output room enough 'The disks of prod last less than 14 days' 'The disks have enough free space again' \
+  "At the low watermark, nodes accept no new shard copies. Make the suggested change in \`.nuke/parameters.prod.json\` and deploy it, or delete old data.
+This issue is closed by the first nightly that finds enough disk space."
 
 follow_output drift none 'Something in prod was changed by hand' 'Prod is as it was deployed again' \
   "To keep a change, write it into \`cluster/\` before the next deployment. \`./build.sh Plan --profile prod\` shows the values.
 This issue is closed by the first nightly that finds no such change."
 
 follow_output endings none 'Something in prod ends soon' 'Nothing is due any more' \
-  "Each line says what renews it. \`./build.sh Docs what-ends\` has the whole list.
+  "Each line shows an item that expires and how to renew it. \`./build.sh Docs what-ends\` has the complete list.
 This issue is closed by the first nightly that finds nothing due."
 
 follow_schedules

@@ -63,5 +63,5 @@ for commit in $(git rev-list --first-parent --max-count=5 --abbrev-commit --abbr
   fi
 done
 
-echo "::notice title=Compared with nothing::The base branch has no plan of $PROFILE, so the whole cluster counts as new."
+echo "::notice title=No base plan to compare with::The base branch has no plan of $PROFILE, so the whole cluster counts as new."
 exec bash build.sh Plan --profile "$PROFILE"

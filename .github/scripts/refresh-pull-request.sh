@@ -29,5 +29,5 @@ if [ -n "$open" ]; then
 else
   gh pr create --base "$BASE" --head "$BRANCH" --title "$TITLE" --body "$BODY
 
-Runs of this token start no checks by themselves: close and reopen the pull request to start them."
+GitHub does not start checks for a pull request that a workflow opened: close and reopen the pull request to start them."
 fi

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # For scripts to source.
 
-# Ends the job with all problems, as annotations and in its summary. Without a problem it does nothing.
+# Fails the job, and reports each problem as an annotation and in the job summary. Does nothing if there are no problems.
 refuse() { # title, problems…
   local title=$1 problem
   shift

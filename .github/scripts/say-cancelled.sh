@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Reports for a build that was cancelled before it could: it had not begun, was still compiling, or was killed. WHAT was cancelled.
+# Reports a cancellation that the build could not report, because it had not started, was still compiling, or was killed.
+# WHAT: the name of the cancelled operation.
 set -euo pipefail
 : "${WHAT:?}"
 

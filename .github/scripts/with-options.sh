@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Becomes the given command, with the OPTIONS that read-options.sh has checked.
+# Replaces this shell with the given command, and appends the OPTIONS that read-options.sh has checked.
 set -euo pipefail
 
 read -ra options <<<"${OPTIONS:-}"

@@ -9,7 +9,7 @@ on:
         default: .
     secrets:
       PULUMI_ACCESS_TOKEN:
-        description: Only where Pulumi's own service keeps the state
+        description: Required only if Pulumi Cloud stores the state
         required: false
 
 permissions: {}
@@ -34,7 +34,7 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
-          fetch-depth: 0 # the build says how far this commit is ahead of the deployed one
+          fetch-depth: 0 # the build reports how far this commit is ahead of the deployed one
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
@@ -64,15 +64,15 @@ jobs:
           name: nightly
           path: ${{ inputs.folder }}/artifacts
 
-  # Staging's newest snapshot, by the role that deploys there: reading what users wrote, as a drill must, is no right of production's nightly role.
+  # Restores staging's newest snapshot with staging's deploy role. A drill reads user data, which production's nightly role cannot do.
   restore:
     runs-on: ${{ vars.QUORUM_RUNNER || 'ubuntu-24.04' }}
     timeout-minutes: 60
     environment: staging
     concurrency:
-      group: deploy-staging # not beside a roll of the same cluster
+      group: deploy-staging # never runs during a roll of the same cluster
       cancel-in-progress: false
-      queue: max # waits behind a deployment that waits; the default would cancel it
+      queue: max # queues behind a pending deployment, which the default would cancel
     permissions:
       contents: read # to check the code out
       id-token: write # to assume staging's deploy role by OIDC
@@ -85,7 +85,7 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
-          fetch-depth: 0 # the build says how far this commit is ahead of the deployed one
+          fetch-depth: 0 # the build reports how far this commit is ahead of the deployed one
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
@@ -116,7 +116,7 @@ jobs:
           name: restore-drill
           path: ${{ inputs.folder }}/artifacts
 
-  # A job of its own: what may write issues has no AWS role, and the other way round.
+  # This job is separate so that no job has both an AWS role and the permission to write issues.
   issue:
     needs: [smoke, restore]
     if: always() # a job that runs out of time counts as cancelled

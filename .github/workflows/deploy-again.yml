@@ -1,5 +1,5 @@
 # A job of deploy.yml, here and in a team's repository: it starts that workflow again for a deployment that has run out of time.
-# It is no job of deploy-environment.yml, because GitHub would then refuse every caller that does not grant actions: write.
+# It is not part of deploy-environment.yml, because GitHub would then refuse every caller that does not grant actions: write.
 name: deploy-again
 on:
   workflow_call:
@@ -12,7 +12,7 @@ on:
 permissions: {}
 
 jobs:
-  # What may start workflows runs no package, and has no AWS role.
+  # This job can start workflows, so it runs no code from packages and has no AWS role.
   start:
     runs-on: ${{ vars.QUORUM_RUNNER || 'ubuntu-24.04' }}
     timeout-minutes: 5

@@ -31,7 +31,7 @@ on:
         type: string
         default: ubuntu-24.04
       refresh-instances:
-        description: After the deployment, replace instances of an earlier AMI, instance type or user data
+        description: After the deployment, replace instances that have an outdated AMI, instance type or user data
         type: boolean
         default: false
       renew-only:
@@ -39,15 +39,15 @@ on:
         type: boolean
         default: false
       commit:
-        description: An earlier commit of the run's branch to deploy, in the place of the run's own
+        description: An earlier commit of the run's branch to deploy, instead of the commit that started the run
         type: string
         default: ""
       only:
-        description: The one environment that the run deploys; when empty or both, every one
+        description: The only environment to deploy. If the value is empty or 'both', every environment is deployed
         type: string
         default: ""
       options-for:
-        description: The environment that gets the options below; when empty, this one
+        description: The environment that the options below apply to. Defaults to the input 'environment'
         type: string
         default: ""
       confirm:
@@ -72,10 +72,10 @@ on:
         default: false
     secrets:
       PULUMI_ACCESS_TOKEN:
-        description: Only where Pulumi's own service keeps the state
+        description: Required only if Pulumi Cloud stores the state
         required: false
       DOCKER_AUTH_CONFIG:
-        description: Only where the registry of the base images wants a login
+        description: Required only if the registry of the base images requires a login
         required: false
     outputs:
       result:
@@ -88,7 +88,7 @@ on:
         description: Task definition revisions that run
         value: ${{ jobs.deploy.outputs.revision }}
       go-on:
-        description: true when the job's time was over after progress, so that another run would get further
+        description: true when the job made progress but ran out of time, so another run can resume the deployment
         value: ${{ jobs.deploy.outputs.go-on }}
       held-back:
         description: true when the commit was refused because it would undo a hotfix or a rollback

@@ -9,12 +9,12 @@ on:
         type: string
         default: .
       deploy-workflow:
-        description: File name of the workflow that deploys. When empty, the caller's name with deploy in the place of refresh
+        description: File name of the deployment workflow. Defaults to the caller's file name with refresh replaced by deploy
         type: string
         default: ""
     secrets:
       PULUMI_ACCESS_TOKEN:
-        description: Only where Pulumi's own service keeps the state
+        description: Required only if Pulumi Cloud stores the state
         required: false
 
 permissions: {}
@@ -35,14 +35,14 @@ jobs:
     permissions:
       contents: read # to check the code out
       id-token: write # to assume the read-only role by OIDC
-    outputs: # the jobs of a matrix share their outputs, and an empty one replaces none
+    outputs: # the jobs of a matrix share their outputs, and an empty value does not overwrite another
       staging: ${{ matrix.profile == 'staging' && steps.smoke.outputs.deploy-due || '' }}
       prod: ${{ matrix.profile == 'prod' && steps.smoke.outputs.deploy-due || '' }}
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
-          fetch-depth: 0 # the build says how far this commit is ahead of the deployed one
+          fetch-depth: 0 # the build reports how far this commit is ahead of the deployed one
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
@@ -52,7 +52,7 @@ jobs:
       - uses: ./.quorum/.github/actions/aws-role
         with:
           folder: ${{ inputs.folder }}
-          what: Check of what ends in ${{ matrix.profile }}
+          what: Expiry check of ${{ matrix.profile }}
           environment: ${{ matrix.environment }}
           variable: NIGHTLY_ROLE_ARN
           role: ${{ vars.NIGHTLY_ROLE_ARN }}
@@ -68,10 +68,10 @@ jobs:
           DEPLOY_REGION: ${{ vars.AWS_REGION }}
           PULUMI_ACCESS_TOKEN: ${{ secrets.PULUMI_ACCESS_TOKEN }}
 
-  # What may start workflows runs no package, and has no AWS role.
+  # This job can start workflows, so it runs no code from packages and has no AWS role.
   start:
     needs: look
-    if: ${{ !cancelled() }} # a certificate that ends very soon fails the smoke test
+    if: ${{ !cancelled() }} # a certificate that expires very soon fails the smoke test
     runs-on: ${{ vars.QUORUM_RUNNER || 'ubuntu-24.04' }}
     timeout-minutes: 5
     permissions:

@@ -4,7 +4,7 @@ on:
   workflow_call:
     inputs:
       complete:
-        description: Fail where a trial would be left out, as some are on GitHub's own runners.
+        description: Fail if an end-to-end test would be skipped. Some are skipped on GitHub-hosted runners.
         type: boolean
         default: false
 

@@ -1,5 +1,5 @@
 # A job of deploy.yml, here and in a team's repository: it cancels older runs that still wait for production's reviewers.
-# Such a run holds production's concurrency group for up to 30 days, and the fix or the way back would wait behind it.
+# Such a run holds production's concurrency group for up to 30 days, and a fix or a rollback would wait behind it.
 name: make-way
 on:
   workflow_call:
@@ -7,7 +7,7 @@ on:
 permissions: {}
 
 jobs:
-  # What may cancel workflows runs no package, and has no AWS role.
+  # This job can cancel workflows, so it runs no code from packages and has no AWS role.
   cancel:
     runs-on: ${{ vars.QUORUM_RUNNER || 'ubuntu-24.04' }}
     timeout-minutes: 5

@@ -9,13 +9,13 @@ on:
         default: .
     secrets:
       PULUMI_ACCESS_TOKEN:
-        description: Only where Pulumi's own service keeps the state
+        description: Required only if Pulumi Cloud stores the state
         required: false
 
 permissions: {}
 
 jobs:
-  # Compared with the base branch, without an account.
+  # Compares the change with the base branch. Needs no AWS account.
   change:
     strategy:
       fail-fast: false
@@ -44,7 +44,7 @@ jobs:
           FOLDER: ${{ inputs.folder }}
           PROFILE: ${{ matrix.profile }}
 
-  # Compared with what staging has, when the environment 'plan' names a role that can only read it. No fork's code gets one.
+  # Compares the change with staging, if the environment 'plan' has a read-only role. Pull requests from forks never get the role.
   staging:
     if: github.event.pull_request.head.repo.full_name == github.repository && github.event.pull_request.user.login != 'dependabot[bot]'
     runs-on: ${{ vars.QUORUM_RUNNER || 'ubuntu-24.04' }}

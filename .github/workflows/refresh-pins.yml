@@ -9,12 +9,12 @@ on:
         default: .
     secrets:
       DOCKER_AUTH_CONFIG:
-        description: Only where the registry of the base images wants a login
+        description: Required only if the registry of the base images requires a login
         required: false
 
 permissions: {}
 
-# What looks things up runs packages, and may not push. What may push runs none, and has no AWS role.
+# The jobs that find updates run code from packages, so they cannot push. The job that pushes runs no such code and has no AWS role.
 jobs:
   base-image:
     runs-on: ${{ vars.QUORUM_RUNNER || 'ubuntu-24.04' }}
@@ -38,7 +38,7 @@ jobs:
           path: ${{ inputs.folder }}/images/elasticsearch/base.lock.json
           if-no-files-found: error
 
-  # A new minor or major is for a person to choose: it can need another version in between, and work on old indices.
+  # Proposes only patch releases. A minor or major upgrade can require an intermediate version and changes to old indices.
   patch:
     runs-on: ${{ vars.QUORUM_RUNNER || 'ubuntu-24.04' }}
     timeout-minutes: 20
@@ -64,7 +64,7 @@ jobs:
           include-hidden-files: true
           if-no-files-found: error
 
-  # The first run makes the lock files; a restore after an update keeps them up to date.
+  # The first run creates the lock files; a restore after an update keeps them up to date.
   packages:
     runs-on: ${{ vars.QUORUM_RUNNER || 'ubuntu-24.04' }}
     timeout-minutes: 20
@@ -92,7 +92,7 @@ jobs:
           path: ${{ inputs.folder }}/*/**/packages.lock.json
           if-no-files-found: error
 
-  # Reads one public parameter of AWS, by the read-only role of the environment that has the profile's region: AMI ids are a region's own.
+  # Reads one public AWS parameter. AMI ids differ by region, so each profile uses the read-only role and region of its environment.
   ami:
     strategy:
       fail-fast: false
@@ -134,14 +134,14 @@ jobs:
           PROFILE: ${{ matrix.profile }}
           DEPLOY_ACCOUNT: ${{ vars.AWS_ACCOUNT_ID }}
           DEPLOY_REGION: ${{ vars.AWS_REGION }}
-      # Also when nothing was pinned: the next job then finds the file as it was, or none before the first pin.
+      # Runs even if nothing was pinned. The next job then gets the unchanged file, or no file if no AMI was ever pinned.
       - uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
         with:
           name: ami-${{ matrix.profile }}
           path: ${{ inputs.folder }}/infra/ami.lock.json
           if-no-files-found: ignore
 
-  # One failure above does not keep the others from their pull request: without its artifact a file is as it was.
+  # If one job above fails, the other jobs still get their pull requests. A missing artifact leaves its file unchanged.
   pull-request:
     needs: [base-image, patch, packages, ami]
     if: ${{ !cancelled() }}
@@ -153,30 +153,30 @@ jobs:
             folder: images/elasticsearch
             file: images/elasticsearch/base.lock.json
             title: "Base image: its present digest"
-            body: The tag's digest in its registry has moved. Merging this builds a new image and rolls it.
+            body: The base image's tag now points to a new digest. Merging this builds a new image and rolls it out.
           - artifact: elasticsearch
             folder: .
             file: .
             title: "Elasticsearch: the next patch"
             body: |
               Read its release notes first: https://github.com/elastic/elasticsearch/releases
-              Look for lost data: Quorum refuses only the releases that it knows to be bad (`./build.sh Docs input` says how to add one).
+              Check for data loss bugs: Quorum refuses only the releases that it knows to be bad (`./build.sh Docs input` says how to add one).
               Merging this upgrades the cluster.
           - artifact: packages
             folder: .
             file: "*packages.lock.json"
             title: "Packages: the content that each must have"
-            body: Deployments restore no package with another content than the one in packages.lock.json.
+            body: Deployments restore a package only if its content matches the hash in packages.lock.json.
           - artifact: ami-staging
             folder: infra
             file: infra/ami.lock.json
             title: "AMI of staging: the one that AWS recommends now"
-            body: Merging this changes the slots' launch templates. Instances that run keep their AMI until they are replaced.
+            body: Merging this changes the slots' launch templates. Running instances keep their AMI until they are replaced.
           - artifact: ami-prod
             folder: infra
             file: infra/ami.lock.json
             title: "AMI of prod: the one that AWS recommends now"
-            body: Merging this changes the slots' launch templates. Instances that run keep their AMI until they are replaced.
+            body: Merging this changes the slots' launch templates. Running instances keep their AMI until they are replaced.
     runs-on: ${{ vars.QUORUM_RUNNER || 'ubuntu-24.04' }}
     timeout-minutes: 5
     permissions:

@@ -1,4 +1,4 @@
-# Plays the tests that are too long for every commit, each night. It touches no cluster of yours.
+# Each night, runs the tests that take too long for every commit. It does not access your clusters.
 name: scheduled
 on:
   schedule:

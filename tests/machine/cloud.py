@@ -1,6 +1,6 @@
-"""The world of the machine that tests/machine/vm boots: its metadata, the real AWS CLI against moto, and a node with fixed answers.
+"""Serves the machine that tests/machine/vm boots: instance metadata, the real AWS CLI against moto, and a node with fixed responses.
 
-Two files in $WORK steer it. `down` lists the AWS services that fail, and `slow` the node's paths that never answer.
+Two files in $WORK inject faults. `down` lists the AWS services that fail, and `slow` the node's paths that never answer.
 """
 import contextlib
 import io

@@ -1,9 +1,9 @@
 # What a job needs before it runs the build for an AWS account. GitHub gives an action neither vars nor secrets: they come in as inputs.
 name: AWS role
-description: Installs .NET and Pulumi and assumes a role by OIDC; where the environment has no role yet, it says so instead
+description: Installs .NET and Pulumi and assumes a role by OIDC. If the environment has no role yet, reports the job as skipped
 inputs:
   what:
-    description: What the job does, for the line that says it is skipped
+    description: Name of the operation, shown in the notice when the job is skipped
     required: true
   environment:
     description: The job's GitHub environment

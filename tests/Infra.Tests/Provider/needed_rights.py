@@ -1,4 +1,4 @@
-"""Says which rights IAM would ask of a call that moto has received: each an action, a resource and condition keys."""
+"""Lists the IAM permissions that a call to moto would require on AWS. Each has an action, a resource and condition keys."""
 import json
 import re
 
@@ -66,7 +66,7 @@ def arns(call, service, action, values):
     for name, value in values:
         pattern = NAMES.get(service, {}).get(name.split(".")[-1])
         if name == "SubscriptionArn":
-            # AWS judges a call for a subscription by its topic.
+            # AWS authorizes a call for a subscription against its topic.
             yield value.rsplit(":", 1)[0]
         elif value.startswith(f"arn:aws:{service}:"):
             yield value

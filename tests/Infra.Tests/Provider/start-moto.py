@@ -67,10 +67,10 @@ def each_call_is_recorded(original, call, *arguments, **named):
                 record.write("".join(json.dumps(entry) + "\n" for entry in entries))
 
 
-# Moto would answer with the tags of a template's creation for ever.
+# Moto would always return the tags that a launch template was created with.
 LaunchTemplate.tags = property(LaunchTemplate.get_tags, lambda template, tags: None)
 
-# A group has a launch template or a mixed policy. After an update moto would answer with both, which hides the way back.
+# A group has a launch template or a mixed policy. After an update moto would return both, which hides whether a revert worked.
 template_of = FakeAutoScalingGroup.launch_template.fget
 FakeAutoScalingGroup.launch_template = property(lambda group: None if group.mixed_instances_policy else template_of(group))
 
