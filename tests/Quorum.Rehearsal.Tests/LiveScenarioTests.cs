@@ -70,7 +70,7 @@ public sealed class LiveScenarioTests
                 AbsentVoters = 1,
             });
         var refused = Assert.Throws<StageException>(() => LiveScenario.Mirror(observation, goal));
-        Assert.All(["yellow, not green", "several versions (8.16.0, 8.17.2)", "voters that are no slot's node"], text =>
+        Assert.All(["yellow, not green", "several versions (8.16.0, 8.17.2)", "voting configuration has nodes"], text =>
             Assert.Contains(text, refused.Message, StringComparison.Ordinal));
     }
 }

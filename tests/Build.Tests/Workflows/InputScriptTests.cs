@@ -70,7 +70,7 @@ public sealed class InputScriptTests : IDisposable
     [InlineData("eu-central-1", "111122223333")]
     [InlineData("", "", "AWS_REGION --env staging --body REGION", "AWS_ACCOUNT_ID --env staging --body 111122223333")]
     [InlineData("us-gov-west-1", "123456789012", "the guide's example. Set it: `gh variable set AWS_ACCOUNT_ID --env staging --body 1111")]
-    [InlineData("Frankfurt", "999999999999", "AWS_REGION of the environment 'staging' is no region", "the account of DEPLOY_ROLE_ARN")]
+    [InlineData("Frankfurt", "999999999999", "AWS_REGION of the environment 'staging' is not a region", "the account of DEPLOY_ROLE_ARN")]
     public async Task Variables_MissingOrWrong_AreAllNamedWithTheirCommand(string region, string account, params string[] said)
     {
         var run = await RunAsync("check-variables.sh", new()

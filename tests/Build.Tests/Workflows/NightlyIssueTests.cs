@@ -50,7 +50,7 @@ public sealed class NightlyIssueTests
 
     [Theory]
     [InlineData("room", "hot: full", Disks, "comment [7] [--body] [    hot: full\n\nhttps://run]")]
-    [InlineData("room", "enough", Disks, "close [7] [--comment] [The disks last long enough again: https://run]")]
+    [InlineData("room", "enough", Disks, "close [7] [--comment] [The disks have enough free space again: https://run]")]
     [InlineData("room", "", Disks, "")]
     [InlineData("drift", "none", ByHand, "close [7] [--comment] [Prod is as it was deployed again: https://run]")]
     [InlineData("drift", "", ByHand, "")]

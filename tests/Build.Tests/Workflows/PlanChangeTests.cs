@@ -61,7 +61,7 @@ public sealed class PlanChangeTests : IDisposable
 
         Assert.True(run.ExitCode == 0, run.All);
         Assert.Equal($"1 {Plan} in {Ours} for the summary", Calls[^1]);
-        Assert.Contains("::notice title=Compared with nothing::", run.Output, StringComparison.Ordinal);
+        Assert.Contains("::notice title=No base plan to compare with::", run.Output, StringComparison.Ordinal);
     }
 
     /// <param name="profiles">The profile of each commit, or null for a commit without a cluster. The last commit is the proposed

@@ -37,7 +37,7 @@ public sealed class TrustScriptTests
     [InlineData("The requested DurationSeconds exceeds the MaxSessionDuration set for this role.", "asks for 21600 seconds")]
     [InlineData(
         "No OpenIDConnect provider found in your account for https://token.actions.githubusercontent.com", "needs an OIDC provider")]
-    [InlineData("", "AWS gives arn:aws:iam::123456789012:role/quorum-prod-deploy now")]
+    [InlineData("", "arn:aws:iam::123456789012:role/quorum-prod-deploy can be assumed now")]
     public async Task Refusal_ThatIsNotTheTrusts_IsSaidAsAwsSaysItAndBlamesNoTrust(string message, string said)
     {
         using var folder = new TemporaryFolder();

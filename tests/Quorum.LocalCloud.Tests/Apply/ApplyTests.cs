@@ -60,7 +60,7 @@ public sealed class ApplyTests
     [InlineData("""{"config":{},"resources":[]}""", "aws:region")]
     [InlineData("m6i.large", "es-a1", "z9.huge")]
     [InlineData("\"es-a1\"", "../a-victim", "\"../a-victim\"")]
-    [InlineData("aws:ec2/vpc:Vpc", "is no host name", "aws:route53/zone:Zone")]
+    [InlineData("aws:ec2/vpc:Vpc", "is not a valid host name", "aws:route53/zone:Zone")]
     public async Task Apply_Impossible_IsRefusedWithAReasonAndChangesNothing(string body, string reason, string? instead = null)
     {
         await using var cloud = await TestCloud.StartAsync();

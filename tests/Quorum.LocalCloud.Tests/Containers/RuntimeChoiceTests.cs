@@ -36,7 +36,7 @@ public sealed class RuntimeChoiceTests : IDisposable
     }
 
     [Theory]
-    [InlineData("quorum/node.json", "", "simulated nodes: this cluster began with them")]
+    [InlineData("quorum/node.json", "", "simulated nodes: this cluster was created with simulated nodes")]
     [InlineData(".quorum-slot", "exec format error", "This cluster has real nodes, but the Docker engine cannot run base")]
     public async Task Auto_WithKeptData_NeverGivesItToTheOtherRuntime(string file, string refusal, string said)
     {

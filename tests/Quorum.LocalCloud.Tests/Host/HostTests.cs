@@ -103,7 +103,7 @@ public sealed class HostTests
 
         await cloud.Host.DisposeAsync();
 
-        Assert.Matches("(?s)FailingPart did not end well: .*stuck.*ended", File.ReadAllText(Path.Combine(cloud.Folder, "log.txt")));
+        Assert.Matches("(?s)FailingPart failed to shut down: .*stuck.*ended", File.ReadAllText(Path.Combine(cloud.Folder, "log.txt")));
     }
 
     [Fact]

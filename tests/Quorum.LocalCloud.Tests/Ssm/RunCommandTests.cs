@@ -71,17 +71,17 @@ public sealed class RunCommandTests
     /// <summary>where | text | why. Whoever reaches the port must not act as the user who started the embedded AWS.</summary>
     [Theory]
     [InlineData("document", "AWS-RunPowerShellScript", "AWS-RunPowerShellScript")]
-    [InlineData("whole", "id; uname -a", "runs no other")]
-    [InlineData("before", "touch /tmp/x\n", "is no value")]
-    [InlineData("before", "q_id='$(id)'\"$(id)\"\n", "is no value")]
-    [InlineData("after", "\nrm -rf x\n", "runs no other")]
+    [InlineData("whole", "id; uname -a", "runs only the script")]
+    [InlineData("before", "touch /tmp/x\n", "does not set a variable")]
+    [InlineData("before", "q_id='$(id)'\"$(id)\"\n", "does not set a variable")]
+    [InlineData("after", "\nrm -rf x\n", "runs only the script")]
     [InlineData("url", "http://169.254.169.254:9200/", "reaches the nodes")]
     [InlineData("url", "http://127.0.0.1:22/", "reaches the nodes")]
     [InlineData("url", "file:///etc/passwd", "reaches the nodes")]
-    [InlineData("id", "../../../home", "not a value")]
-    [InlineData("method", "GET -K x", "not a value")]
-    [InlineData("most", "9 + x", "not a value")]
-    [InlineData("password", "/a' or '1", "is no value")]
+    [InlineData("id", "../../../home", "does not accept this value")]
+    [InlineData("method", "GET -K x", "does not accept this value")]
+    [InlineData("most", "9 + x", "does not accept this value")]
+    [InlineData("password", "/a' or '1", "does not set a variable")]
     public async Task Script_Other_IsRefusedAndNothingRuns(string where, string text, string why)
     {
         await using var bastion = await BastionFixture.StartAsync();

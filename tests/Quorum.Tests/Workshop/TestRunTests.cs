@@ -92,7 +92,7 @@ public sealed class TestRunTests
     [Theory]
     [InlineData("config-roll", false, true, null)]
     [InlineData("drill-disk", false, false, null)]
-    [InlineData("drill-disk", false, true, "neither root nor the test images for drill-disk")]
+    [InlineData("drill-disk", false, true, "lack root and the test images for drill-disk")]
     [InlineData("config-roll", true, false, "would be simulated")]
     public void Trials_OfARelease_AreRefusedWhereOneWouldNotRunOnRealNodes(string trial, bool isSimulated, bool isHosted, string? said)
     {
