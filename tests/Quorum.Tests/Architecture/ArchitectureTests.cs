@@ -25,7 +25,8 @@ public sealed class ArchitectureTests
         var uses = compiled.Uses();
         Assert.NotEmpty(compiled.References);
 
-        var cyclic = uses.Where(use => Reachable(uses, use.UsedFolder).Contains(use.Folder)).ToList();
+        var reachable = uses.Select(use => use.UsedFolder).Distinct().ToDictionary(folder => folder, folder => Reachable(uses, folder));
+        var cyclic = uses.Where(use => reachable[use.UsedFolder].Contains(use.Folder)).ToList();
 
         Assert.True(cyclic.Count == 0, Explain(project, cyclic));
     }

@@ -15,6 +15,9 @@ public sealed class NodeSecurity
 
     private const string Ca = "QUORUM_TLS_CA", Certificate = "QUORUM_TLS_CERT", Key = "QUORUM_TLS_KEY", Password = "ELASTIC_PASSWORD";
 
+    /// <summary>Parsing a key is the slowest part of a simulated node's start, and most starts use a key that was seen before.</summary>
+    private static readonly ConcurrentDictionary<(string Certificate, string Key), X509Certificate2> Identities = new();
+
     private NodeSecurity(X509Certificate2 own, X509Certificate2Collection trusted, string? bootstrapPassword) =>
         (Own, Trusted, BootstrapPassword) = (own, trusted, bootstrapPassword);
 
@@ -70,7 +73,8 @@ public sealed class NodeSecurity
         }
         try
         {
-            return new(Pair(certificate, key), All(ca.Split("# HTTPS only")[0]), Value(Password))
+            var own = Identities.GetOrAdd((certificate, key), _ => Pair(certificate, key));
+            return new(own, All(ca.Split("# HTTPS only")[0]), Value(Password))
             {
                 FileUsers = new[] { Value("QUORUM_RESCUE_USER"), Value("QUORUM_NEXT_RESCUE_USER") }.OfType<string>()
                     .Select(line => line.Split(':', 2)).ToDictionary(parts => parts[0], parts => parts[^1]),
